@@ -25,6 +25,8 @@ import { Sandbox } from "./sandbox.js";
 const REMEMBERED: Micros = 30 * SECOND;
 /** The client dials within this time, also if it tries another server first, and notices within it that a connection is closed. */
 const AT_ONCE: Micros = 100 * MILLISECOND;
+/** A replacement may wait for its node to reboot. */
+const EVICTION_LASTS: Micros = 600 * SECOND;
 const QUOTED_MAX = 160;
 /** The values of the client's writes. */
 const VALUE = /vq\d{6}/g;
@@ -62,6 +64,11 @@ interface Miss extends Cause {
   readonly isEnd?: true;
 }
 
+interface Dated {
+  readonly at: Micros;
+  readonly text: string;
+}
+
 /** What has happened to one container of a sandbox. */
 interface History {
   /** Its latest failure, and the latest failed probe. */
@@ -76,12 +83,17 @@ interface History {
   /** Whether that went to the former address of a pod, and else the Service that had no ready pod. */
   isStale?: boolean;
   awaited?: PodService | undefined;
+  /** When it last found no pod behind the Service of another workload, and why. */
+  lack?: Dated;
 }
 
 export class Causes {
   #misses: (Miss & { readonly at: Micros })[] = [];
   readonly #histories = new Map<string, History>();
   readonly #words = new Map<string, LastWords>();
+  readonly #evictions = new Map<WorkloadSpec, Dated>();
+  /** The workloads whose readiness probe has failed for lack of another Service. */
+  readonly #blocked = new Map<WorkloadSpec, Dated>();
   /** By value, the latest removal of a file that had it. */
   readonly #removals = new Map<string, string>();
   /** By the user of an account, the first of its requests that the API has forbidden. */
@@ -144,6 +156,47 @@ export class Causes {
       isStale: dial.service === undefined && dial.sandbox?.isOpen === false,
       awaited,
     });
+    if (awaited === undefined || !hasPort || selectsPod(awaited, pod.workload)) return;
+    const eviction = this.#recentAmong(this.#evictions, awaited, EVICTION_LASTS);
+    const text = eviction === undefined ? miss.cause : `after ${eviction}, ${miss.cause}`;
+    this.#historyOf(pod, unit.replace(/.*\//, "")).lack = { at: this.run.at, text };
+    // The kubelet reports only the first failure of a probe.
+    const blocked = this.#blocked.get(pod.workload);
+    if (blocked !== undefined && blocked.at > this.run.at - REMEMBERED)
+      this.#blocked.set(pod.workload, { ...blocked, at: this.run.at });
+  }
+
+  /** Notes that a pod was told to stop. */
+  stopping({ name, node, workload }: Sandbox): void {
+    const { at, simulation } = this.run;
+    const host = simulation.name(node);
+    const nodes = simulation.operator.drivers.kubernetes?.cluster.nodes ?? [];
+    if (nodes.some((each) => each.name === host && each.isCordoned))
+      this.#evictions.set(workload, { at, text: `the eviction of ${name} from ${host}` });
+  }
+
+  /** What was noted of a Service's workload within some time. */
+  #recentAmong(
+    notes: ReadonlyMap<WorkloadSpec, Dated>,
+    service: PodService,
+    within: Micros,
+  ): string | undefined {
+    const isRecent = ([workload, { at }]: [WorkloadSpec, Dated]): boolean =>
+      at > this.run.at - within && selectsPod(service, workload);
+    return notes.entries().find(isRecent)?.[1].text;
+  }
+
+  /** The first reason stays, because Services that need each other would nest theirs without end. */
+  #noteBlocked({ workload }: Sandbox, container: PodContainer, { lack }: History): void {
+    const { at } = this.run;
+    if (lack === undefined || lack.at < at - REMEMBERED) return;
+    const before = this.#blocked.get(workload);
+    const probe = `the readiness probe of ${workload.name} (${container.readinessProbe?.place})`;
+    const text =
+      before !== undefined && before.at > at - REMEMBERED
+        ? before.text
+        : `${probe} needs another Service: ${lack.text}`;
+    this.#blocked.set(workload, { at, text });
   }
 
   /** The Services that have had no ready pod at the last tries of this pod's containers. */
@@ -206,6 +259,8 @@ export class Causes {
   #whyNoEndpoint(service: PodService, port: number): string {
     const subject = `the Service ${service.name}`;
     if (service.ports.every((each) => each.port !== port)) return `${subject} has no port ${port}`;
+    const blocked = this.#recentAmong(this.#blocked, service, REMEMBERED);
+    if (blocked !== undefined) return `${subject} had no ready pod, and ${blocked}`;
     if (this.whyEmpty) return this.whyEmpty(service);
     const [only, second] = this.spec.workloads.filter((workload) => selectsPod(service, workload));
     if (only === undefined || second !== undefined) return `${subject} had no ready pod`;
@@ -278,6 +333,8 @@ export class Causes {
     else if (reason === "killed" && event.action === "livenessProbe" && !container.startupProbe)
       history.harm = { cause: text, fix: { kind: "startupProbe", workload } };
     else if (reason === "killed" || reason === "exited") history.harm = { cause: text };
+    if (reason === "probe-failed" && event.action === "readinessProbe")
+      this.#noteBlocked(sandbox, container, history);
     if (reason === "hook-failed") history.hook = text;
     if (reason === "grace-expired") this.#noteKill(sandbox, container.name, text);
     this.run.record(this.run.simulation.name(sandbox.node), "kubelet.event", {

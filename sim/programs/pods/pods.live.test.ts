@@ -160,6 +160,35 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     ]);
   });
 
+  test("an outage by a probe that asks another Service is traced to the eviction there", async () => {
+    const db = { containers: [shell("redis", `sleep 20; exec ${REDIS}`, probed)] };
+    const readinessProbe = {
+      exec: { command: ["redis-cli", "-h", "db", "ping"] },
+      periodSeconds: 2,
+    };
+    const lifecycle = { preStop: { sleep: { seconds: 10 } } };
+    const web = {
+      containers: [shell("redis", `exec ${REDIS} --port 80`, { readinessProbe, lifecycle })],
+    };
+    const objects = [
+      workload("Deployment", "db", db),
+      workload("Deployment", "web", web, { replicas: 3 }),
+      service("db"),
+      service("web", { selector: { app: "web" }, ports: [{ port: 80 }] }),
+    ];
+    const { code, out } = await orrery(
+      "run -q",
+      objects,
+      "--read PING --ports 80 --require failures=0",
+    );
+    expect([code, out.replace(/\s+/g, " ")]).toEqual([
+      1,
+      expect.stringMatching(
+        /web had no ready pod, and the readiness probe of web .* after the eviction of db-\S+ from node-\d, the Service db had/,
+      ),
+    ]);
+  });
+
   test.runIf(IS_FULL)("a hook that fails is a part of the cause", async () => {
     const lifecycle = { preStop: { exec: { command: ["snooze", "5"] } } };
     const pod = { containers: [shell("redis", `exec ${REDIS}`, { ...probed, lifecycle })] };

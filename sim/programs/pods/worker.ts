@@ -93,6 +93,7 @@ export class PodWorker {
   terminate(): void {
     if (this.sandbox.isTerminating) return;
     this.sandbox.isTerminating = true;
+    this.around.causes.stopping(this.sandbox);
     this.#after(drawFrom(this.#random, TIMES.watch), () => this.#step({ kind: "deleted" }));
   }
 

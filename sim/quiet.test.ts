@@ -163,7 +163,7 @@ test("a trouble of a host keeps the cluster awake, unless only updates run into 
 
 test("the log of a long run has the results of checks for updates, and the hosts that change", () => {
   const more = "releases: [{ version: 1000.0.0 }]\nupdate: { version: 1000.0.0 }";
-  const { all } = run("skip", "3h", more);
+  const { all } = run("skip", "30h", more);
   expect(all("update.checked").length).toBeGreaterThan(10);
   expect(all("update.status").length).toBeLessThanOrEqual(4 * 2);
   expect(all("checkpoint").at(-1)?.data).toEqual({

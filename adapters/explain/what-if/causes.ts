@@ -6,11 +6,11 @@ import { sameProblems } from "./execute.js";
 import { experimentOn } from "./experiment.js";
 import type { WhatIfOptions } from "./other-runs.js";
 import type { Removable } from "./removable.js";
-import { Runs, Stopped } from "./runs.js";
+import { Runs, Stopped, WHOLE } from "./runs.js";
 import { type Experiment, type Finding, search } from "./search.js";
 
 export interface TestOptions extends WhatIfOptions {
-  /** The log was read from a file, so a first run must show that this program still gives the same problem. */
+  /** The log was read from a file, so a run must show that this program still gives the same problem. */
   readonly isStored: boolean;
   /** Why the scenario must not run again. */
   readonly obstacle?: string;
@@ -48,7 +48,7 @@ export function testCauses(
   if (!origin.ok) return untested("this version cannot read the scenario in the log");
   const runs = new Runs(timeline, origin.value, options.onProgress);
   const budget = budgetOf(options);
-  // The first run of a stored log counts apart, so that the log gets the same tests as its scenario.
+  // The unchanged run of a stored log counts apart, so that the log gets the same tests as its scenario.
   const replay = options.isStored ? budgetOf(options) : null;
   return new Map(
     testable.map((problem, i) => {
@@ -71,14 +71,15 @@ function testCause(
   try {
     if (suspects.length + settings.length === 0)
       throw new Stopped("the run has no fault, harmful action or defect to leave out");
-    if (replay !== null && !experiment.comesBack(replay))
-      throw new Stopped("the problem does not come back when this version runs the scenario");
     const ofFaults = suspects.length === 0 ? null : search(suspects, experiment);
     const found = withSettings(ofFaults, settings, experiment);
+    // Last, because most searches end with their budget.
+    if (replay !== null && !experiment.comesBack(replay))
+      throw new Stopped("the problem does not come back when this version runs the scenario");
     if (found === null)
       throw new Stopped("no fault, action, defect or changed setting that was tried decides it");
     if (found.needed.length > 0 || !suspects.some(isBlamed)) return { ...found, runs: runCount() };
-    const other = runs.execute(suspects, budget);
+    const other = runs.execute(suspects, budget, WHOLE);
     const [same] = sameProblems(other, problem);
     const unprovoked = same && { timeline: other, problem: same };
     return { ...found, runs: runCount(), ...(unprovoked && { unprovoked }) };

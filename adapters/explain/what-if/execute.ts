@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../../sim/runs/index.js";
-import { latestEndOf } from "../../../sim/simulation/index.js";
+import { allowsLockstep, latestEndOf } from "../../../sim/simulation/index.js";
 import {
   bootsOf,
   type Problem,
@@ -12,6 +12,9 @@ import type { Budget } from "./budget.js";
 
 /** Simulated time between two looks at the budget. */
 const SLICE: Micros = 10_000_000;
+
+/** A run in lockstep has a sixth of the events, so a budget pays for as many runs as without it. */
+const WEIGHT_IN_LOCKSTEP = 6;
 
 /** Other random numbers from some time on. */
 export interface Turn {
@@ -42,13 +45,14 @@ export function execute(
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
   // The log is that of a run which went on for a property.
   if (end.at > latestEndOf(origin.scenario)) simulation.prolong(end.at);
+  const weight = allowsLockstep(origin.scenario) ? WEIGHT_IN_LOCKSTEP : 1;
   const reaches = (until: Micros): boolean => {
     for (let before = -1; before < simulation.at && simulation.at < until;) {
       if (budget.isSpent()) return false;
       before = simulation.at;
       const { events } = simulation;
       simulation.advance(Math.min(before + SLICE, until));
-      budget.spend(simulation.events - events);
+      budget.spend((simulation.events - events) * weight);
     }
     return true;
   };

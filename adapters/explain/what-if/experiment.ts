@@ -12,7 +12,7 @@ import type { Span, Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";
 import { isSameProblem, type Turn } from "./execute.js";
 import type { Removable } from "./removable.js";
-import type { Runs } from "./runs.js";
+import { type Runs, type Scope, WHOLE } from "./runs.js";
 import type { Experiment } from "./search.js";
 
 /** The experiment on one problem. It is about the times that the story of the problem is about. */
@@ -23,6 +23,9 @@ export interface ProblemExperiment extends Experiment<Removable> {
   /** The number of runs that it has looked at. */
   runCount(): number;
 }
+
+/** Two amounts of a problem are the same if they differ by at most this share. */
+const SAME = 0.05;
 
 /** @param budget - once it is spent, the methods throw `Stopped` if they need a new run */
 export function experimentOn(
@@ -41,8 +44,23 @@ export function experimentOn(
     amountOf(all, problem, window, timeline.duration);
   const logged = problemsIn(timeline);
   const used = new Set<readonly Problem[]>();
-  const rerun = (gone: readonly Removable[], turn?: Turn, within = budget) => {
-    const problems = runs.problems(gone, within, turn);
+  // A moment counts whenever it comes, and an action may prevent something worse that comes later.
+  const needsEnd = isMoment(problem) || runs.suspects.some((one) => one.isAction && isBlamed(one));
+  const until = needsEnd ? null : ever.to;
+  const isAsLogged = (quick: readonly Problem[]): boolean =>
+    [during ?? ever, ever].every(
+      (window) =>
+        Math.abs(amount(quick, window) - amount(logged, window)) <= SAME * amount(logged, window),
+    );
+  let chosen: Scope | undefined;
+  // A quick run has other random numbers, so it serves only for a problem that does not depend on them.
+  const scope = (): Scope =>
+    (chosen ??= {
+      until,
+      isQuick: runs.canBeQuick && isAsLogged(runs.problems([], budget, { until, isQuick: true })),
+    });
+  const rerun = (gone: readonly Removable[], turn?: Turn, within = budget, how = scope()) => {
+    const problems = runs.problems(gone, within, how, turn);
     used.add(problems);
     return problems;
   };
@@ -56,7 +74,10 @@ export function experimentOn(
         one.at <= end && (one.role === "harms" || (one.role === "prepares" && isBlamed(one))),
     ),
     isBlamed,
-    comesBack: (within) => amount(rerun([], undefined, within)) === amount(logged),
+    comesBack: (within) =>
+      scope().isQuick
+        ? isAsLogged(rerun([]))
+        : amount(rerun([], undefined, within, WHOLE)) === amount(logged),
     runCount: () => used.size,
     share: (gone) => amount(run(gone)) / amount(logged),
     shareOfAllTimes: (gone) => amount(run(gone), ever) / amount(logged, ever),

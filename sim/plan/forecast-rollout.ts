@@ -19,8 +19,17 @@ import { rulesOf } from "./rules.js";
 import { digestsOnThreads } from "./threads.js";
 import { judge } from "./verdict.js";
 
-/** Futures that show what a plan would be without one of its rules. Their median is enough. */
-const FUTURES_WITHOUT_RULE = 20;
+const FUTURES = { most: 200, least: 10 };
+
+/** With more pods, each future has so many drains and takes so long that fewer are run. */
+const PODS_MANY = 1_000;
+
+/** The number of futures of a plan, unless the user gives one. */
+export function usualFutures({ drains }: RolloutPlan): number {
+  const pods = drains?.snapshot?.pods.length ?? 0;
+  const share = Math.min(1, PODS_MANY / pods) ** 1.5;
+  return Math.max(FUTURES.least, Math.round(FUTURES.most * share));
+}
 
 /** Answers a plan: executes it many times, and without each of its rules. */
 export async function forecastRollout(
@@ -43,7 +52,9 @@ export async function forecastRollout(
   const { foundAfter, failures, futures, seed } = options;
   const questions = { foundAfter, failures };
   const others = [...plansWithoutRules(plan)];
-  const total = futures + others.length * Math.min(futures, FUTURES_WITHOUT_RULE);
+  // Of the futures without a rule, only the median is needed.
+  const few = Math.min(futures, Math.max(3, Math.round(usualFutures(plan) / 10)));
+  const total = futures + others.length * few;
   let done = 0;
   const run = (other: RolloutPlan, count: number): Promise<readonly Digest[]> =>
     digestsOnThreads({ plan: other, questions, first: seed, count }, threads, () =>
@@ -52,7 +63,7 @@ export async function forecastRollout(
   const digests = await run(plan, futures);
   const without: WithoutRule[] = [];
   for (const [rule, other] of others) {
-    without.push(withoutRule(rule, await run(other, Math.min(futures, FUTURES_WITHOUT_RULE))));
+    without.push(withoutRule(rule, await run(other, few)));
   }
   const forecast = forecastOf(plan, options, digests, without);
   // The example is the first future that doesn't finish, so that `never` explains the verdict.

@@ -9,7 +9,7 @@
 
 export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./find-fastest.js";
 export { digestsOf, HORIZON } from "./forecast.js";
-export { forecastRollout } from "./forecast-rollout.js";
+export { forecastRollout, usualFutures } from "./forecast-rollout.js";
 export type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 export { isInPool, settingsOf as controllerOfPolicy } from "./plan-drains.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";

@@ -14,6 +14,7 @@ import {
   planRollout,
   type RolloutPlan,
   TIME_MAX,
+  usualFutures,
   withValues,
 } from "../../../sim/plan/index.js";
 import {
@@ -57,7 +58,7 @@ interface RolloutFlags extends AcceptFlags, InventoryFlags, DataFlags {
   readonly staged?: true;
   readonly start?: number;
   readonly foundAfter: number;
-  readonly seeds: number;
+  readonly seeds?: number;
   readonly firstSeed: number;
   readonly workers: number;
   readonly durations?: string;
@@ -138,7 +139,11 @@ export function rolloutCommand(): Command {
       time,
     )
     .addOption(timeOption("--repair <time>", "how long a failed host stays down", "1h"))
-    .option("-n, --seeds <n>", "number of simulated rollouts", wholeNumber(1, 1_000_000), 200)
+    .option(
+      "-n, --seeds <n>",
+      "number of simulated rollouts; more find rarer troubles (default: 200, and down to 10 beyond 1,000 pods)",
+      wholeNumber(1, 1_000_000),
+    )
     .option("--first-seed <n>", "first random seed", wholeNumber(0, SEED_MAX), 1)
     .addOption(
       new Option("-w, --workers <n>", "number of threads")
@@ -176,15 +181,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     ...(await fetchInventory(paths, flags)),
     unneeded: ["cpu", "memory", "gpu", "model"],
   });
-  const {
-    failures,
-    foundAfter,
-    require: limits = [],
-    repair,
-    firstSeed: seed,
-    seeds,
-    start,
-  } = flags;
+  const { failures, foundAfter, require: limits = [], repair, firstSeed: seed, start } = flags;
   const { download, drain, install, reboot } = flags;
   const times: PolicyTimes = {
     download,
@@ -233,11 +230,16 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   const forecasts: RolloutForecast[] = [];
   const properties: JudgedProperty[] = [];
   for (const { name, planned } of plans) {
-    const found = await search(planned.plan, flags, { ...questions, seed, limits });
+    const futures = flags.seeds ?? usualFutures(planned.plan);
+    const found = await search(
+      planned.plan,
+      { ...flags, seeds: futures },
+      { ...questions, seed, limits },
+    );
     const answer = await withProgress(`planning with ${name}`, (progress) =>
       forecastRollout(
         found === null ? planned : { ...planned, plan: withValues(planned.plan, found) },
-        { ...questions, policy: nameWith(name, found), futures: seeds, seed, limits },
+        { ...questions, policy: nameWith(name, found), futures, seed, limits },
         flags.workers,
         progress,
       ),

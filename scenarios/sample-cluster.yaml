@@ -9,6 +9,7 @@
 orrery: 1 # version of the file format
 name: sample-cluster
 duration: 20m # simulated time
+quiet_time: skip # fast-forward etcd and fleet between faults
 
 # A lost packet stalls its connection, and connections need some time to recover after a partition.
 network: { transport: tcp }

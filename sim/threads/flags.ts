@@ -3,6 +3,9 @@
  * rejects bytecode that was made under other flags.
  */
 export function tuneEngine(): void {
+  // That is also true of Node's own, so the modules that every job needs come first.
+  for (const name of ["child_process", "crypto", "tty", "worker_threads"])
+    process.getBuiltinModule(name);
   for (const flag of FLAGS) process.getBuiltinModule("node:v8").setFlagsFromString(flag);
 }
 

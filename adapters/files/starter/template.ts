@@ -1,7 +1,5 @@
 import { stringify } from "yaml";
-import { MINUTE } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
-import { quietTimeLines } from "../../../sim/scenario/index.js";
 import { coreos } from "./coreos.js";
 import { flatcar } from "./flatcar.js";
 import { type Answers, minutesFor, type System } from "./system.js";
@@ -36,7 +34,8 @@ export function scenarioText(
 # 'orrery list keys' explains every key.
 orrery: 1 # version of the file format
 name: ${stringify(name).trim()}
-duration: ${minutes}m # simulated time${quietTimeLines(minutes * MINUTE)}
+duration: ${minutes}m # simulated time
+quiet_time: skip # fast-forward etcd and fleet between faults
 `,
     system.discovery,
     `# A lost packet stalls its connection, and connections need some time to recover after a partition.

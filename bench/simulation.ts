@@ -81,7 +81,7 @@ function thousandHosts(file: string): Scenario {
 
 /** Repeats a run, because the first ones include the time in which V8 compiles the program. */
 function simulate(scenario: Scenario, runs: number): void {
-  tuneEngine();
+  tuneEngine(true);
   const timed = Array.from({ length: runs }, () => {
     const before = process.cpuUsage();
     const simulation = createSimulation({ scenario, seed: 1, plan: NO_FAULTS });
@@ -103,7 +103,7 @@ function simulate(scenario: Scenario, runs: number): void {
 }
 
 function simulateDay(file: string): void {
-  tuneEngine();
+  tuneEngine(true);
   const folder = mkdtempSync(join(tmpdir(), "orrery-day-"));
   try {
     const path = join(folder, "day.orlog");

@@ -97,9 +97,7 @@ test("the pages state the present, and leave dates and versions of Orrery to the
   // Other programs have such versions too, which follow their names: "raft-wal 0.4.0", or a cell of a table.
   const version =
     /(?:\b(?:Orrery|version|releases?|of|in|to|since|before|from|than|after) |orrery-)(\d+\.\d+\.\d+)/g;
-  // The day of a benchmark is part of its method.
-  const present = pages.filter(({ file }) => file !== "bench/README.md");
-  const history = present.flatMap(({ file, text }) => {
+  const history = pages.flatMap(({ file, text }) => {
     const versions = [...text.matchAll(version)].filter(([, number = ""]) => releases.has(number));
     const dates = prose(text).matchAll(/\b20(?:2[6-9]|[3-9]\d)-\d\d-\d\d\b/g);
     return [...versions, ...dates].map(([found]) => `${file}: ${found}`);

@@ -19,14 +19,7 @@ const DIST = join(ROOT, "dist");
 const SCHEMA = join(ROOT, "scenarios", "schema.json");
 
 const FOLDERS = ["core", "sim", "adapters", "viz", "check", "property-tests", "bench", "bin"];
-/** docs/reference/library.md decides which declarations are marked as internal. */
-const FILES = [
-  "package.json",
-  "package-lock.json",
-  "tsconfig.json",
-  "tsconfig.build.json",
-  "docs/reference/library.md",
-];
+const FILES = ["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"];
 
 const SOURCE = /(?<!\.test)\.(tsx?|mjs|json|css|go)$/;
 

@@ -20,6 +20,7 @@ const STARTED = {
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
   "chunks/service-worker": "sim/plan/service-worker.ts",
   "bench/alone": "bench/alone.ts",
+  "bin/main": "bin/main.ts",
 };
 
 const LOADER = "chunks/load.js";
@@ -41,7 +42,11 @@ export async function bundle(
   folder: string,
   more: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const entries = { ...STARTED, ...publicFiles(), ...more };
+  const { "bin/orrery": _, ...entries }: Record<string, string> = {
+    ...STARTED,
+    ...publicFiles(),
+    ...more,
+  };
   const chunks = await chunksOf(entries);
   const linker = new Linker(chunks);
   const write = (file: string, text: string): void => {
@@ -67,6 +72,26 @@ export async function bundle(
     outfile: join(folder, LOADER),
     platform: "node",
     define: { ORRERY_SCRIPTS: JSON.stringify(hash.digest("hex").slice(0, 16)) },
+  });
+  buildSync({
+    ...plain,
+    entryPoints: ["bin/orrery.ts"],
+    outdir: join(folder, "bin"),
+    bundle: false,
+  });
+  // The first frame of a replay must not wait for the scripts, so it has its own copy of the little that it needs.
+  buildSync({
+    ...plain,
+    entryPoints: ["bin/opening.ts"],
+    outdir: join(folder, "bin"),
+    platform: "node",
+    // A late import, even an unused one, would keep all that its module imports.
+    external: ["./show-screen.js"],
+    packages: "external",
+    // The ends of a YAML file are no document, and its parser takes as long to load as all the rest.
+    alias: { yaml: "data:text/javascript,exports.parse = () => null" },
+    define: { ORRERY_PROGRAM: JSON.stringify(thisProgram()) },
+    minifyWhitespace: true,
   });
   // For browsers and bundlers, which cannot run the loader.
   buildSync({
@@ -111,10 +136,10 @@ function entryOf({ name, fileName, exports }: OutputChunk, linker: Linker): stri
   if (!packages.every((each) => SHARED_PACKAGES.includes(each)))
     throw new Error(`${name} must import ${packages.join(" and ")} late`);
   const given = packages.map((each, i) => `"${each}": package${i}`).join(", ");
-  const job = exports.length > 0 ? "library" : posix.basename(name);
+  const job = name.endsWith("/index") ? "library" : posix.basename(name);
   const call = `start("${fileName}", "${job}", {${given}});\n`;
   return [
-    ...(name.startsWith("bin/") ? ["#!/usr/bin/env node"] : []),
+    ...(name.slice("bin/".length) in MANIFEST.bin ? ["#!/usr/bin/env node"] : []),
     ...packages.map((each, i) => `import * as package${i} from "${each}";`),
     `import { start } from "./${posix.relative(posix.dirname(name), LOADER)}";`,
     exports.length > 0 ? `export const { ${exports.join(", ")} } = ${call}` : `await ${call}`,

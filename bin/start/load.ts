@@ -42,20 +42,9 @@ let isCacheWhole = true;
 const WARM = 2e6;
 
 /** Under other flags Node compiles its own modules anew, which only these commands make up for. */
-const TUNED = [
-  "check",
-  "compare",
-  "explain",
-  "import",
-  "lint",
-  "plan",
-  "replay",
-  "report",
-  "rollout",
-  "run",
-  "verify",
-  "worker",
-];
+const SEARCHING = ["check", "lint", "plan", "rollout", "verify", "worker"];
+/** These too, and their input may be of any length. */
+const STREAMING = ["compare", "explain", "import", "replay", "report", "run"];
 
 /** Jest runs modules in a context of its own, whose objects a script of the main context would not recognise. */
 const isMainContext = runInThisContext("Object") === Object;
@@ -122,14 +111,14 @@ export function start(
   packages: Readonly<Record<string, Exports>>,
 ): Exports {
   if (cacheName === undefined) {
-    const command =
-      job === "orrery" ? /^[a-z-]{1,20}$/.exec(process.argv[2] ?? "")?.[0] : undefined;
-    if (command !== undefined && TUNED.includes(command)) tuneEngine();
+    const command = job === "main" ? /^[a-z-]{1,20}$/.exec(process.argv[2] ?? "")?.[0] : undefined;
+    if ([...SEARCHING, ...STREAMING].includes(command ?? ""))
+      tuneEngine(STREAMING.includes(command ?? ""));
     cacheName = `${command ?? job}-${ORRERY_SCRIPTS}-${version}-${arch}`;
     cache = readCache(cacheName);
     process.once("exit", keepCode);
     subscribe("orrery:warm", keepCode);
   }
   for (const [name, module] of Object.entries(packages)) modules.set(name, module);
-  return job === "library" ? linked(`./${chunk}`) : evaluate(chunk);
+  return linked(`./${chunk}`);
 }

@@ -1,12 +1,16 @@
 /**
  * Sets V8 up for a short job that makes much garbage. Call it before any script is compiled and any thread starts, because V8
  * rejects bytecode that was made under other flags.
+ *
+ * @param keepsHeapSmall - costs a tenth of the time. Otherwise the heap grows to several times what a long run or an import needs
  */
-export function tuneEngine(): void {
+export function tuneEngine(keepsHeapSmall: boolean = false): void {
   // That is also true of Node's own, so the modules that every job needs come first.
   for (const name of ["child_process", "crypto", "tty", "worker_threads"])
     process.getBuiltinModule(name);
-  for (const flag of FLAGS) process.getBuiltinModule("node:v8").setFlagsFromString(flag);
+  const { setFlagsFromString } = process.getBuiltinModule("node:v8");
+  for (const flag of FLAGS) setFlagsFromString(flag);
+  if (keepsHeapSmall) setFlagsFromString("--heap-growing-percent=50");
 }
 
 const FLAGS: readonly string[] = [
@@ -15,6 +19,7 @@ const FLAGS: readonly string[] = [
   "--no-allocation-site-pretenuring",
   // Other threads take more CPU time than they save.
   "--no-parallel-scavenge",
-  // The heap would grow to several times what a simulation or an import needs.
-  "--heap-growing-percent=50",
+  // A third of a short run went into optimizing code that is soon done.
+  "--invocation-count-for-maglev=1500",
+  "--invocation-count-for-turbofan=30000",
 ];

@@ -6,7 +6,7 @@ import {
   factAt,
   inLogOrder,
   type LoggedFact,
-  phraseOf,
+  phraseAt,
   type Timeline,
 } from "../../viz/analysis/timeline/index.js";
 import { ownFacts, storyOfViolation } from "../../viz/analysis/violation/index.js";
@@ -74,7 +74,7 @@ export function explanationOf(
 }
 
 const momentOfFact = (timeline: Timeline, fact: LoggedFact): Moment =>
-  momentOf({ ...fact, text: phraseOf(timeline, fact) });
+  momentOf({ ...fact, text: phraseAt(timeline, fact.index) });
 
 function builtInExplanation(
   { timeline, index }: Replay,

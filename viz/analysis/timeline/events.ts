@@ -50,13 +50,14 @@ export function eventSentence(timeline: Timeline, index: number): string {
   const { store, header } = timeline;
   if (store.type(index) === "end") return "the log ends";
   if (isServiceLog(header)) return timeline.describe(index);
-  const words = timeline.withMemberNames(wordsOf(timeline, index));
+  const words = timeline.withMemberNames(phraseAt(timeline, index));
   const sentence = clientOf(header) === null ? words : withoutUnits(words);
   const host = printable(store.host(index));
   return sentence.includes(host) ? sentence : `${host}: ${sentence}`;
 }
 
-function wordsOf(timeline: Timeline, index: number): string {
+/** Says what a record means after the records before it, such as which fault has ended. */
+export function phraseAt(timeline: Timeline, index: number): string {
   const { store, names, header } = timeline;
   if (store.type(index) === "checkpoint") return `checkpoint: ${timeline.describe(index)}`;
   const fact = factAt(timeline, index);

@@ -31,6 +31,7 @@ export {
   hasOnlyDaemons,
   isAboutIdleOs,
   isBookkeeping,
+  phraseAt,
   withoutUnits,
 } from "./events.js";
 export {

@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { type ClusterOptions, cluster } from "../../check/index.js";
 import { hashState, SECOND } from "../../core/kernel/index.js";
 import { simulateHosts } from "../../sim/runs/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
+import { scenarioOf } from "../../sim/scenario/testing.js";
 import type { Simulation } from "../../sim/simulation/index.js";
 
 const withUnits = (options: ClusterOptions) =>
@@ -67,19 +69,64 @@ test("what lockstep has committed is the same on all members, and survives the l
   );
 });
 
-test("a cut link or a pause that nothing has announced ends the lockstep before its next commit", () => {
-  const strikes = [
-    (run: Simulation) => run.cut([0], [1, 2], false, 1),
-    (run: Simulation) => run.pause(0),
-  ];
-  for (const strike of strikes) {
-    const run = simulateHosts({ scenario: withUnits({ faults: "none" }).scenario, seed: 1 });
-    run.advance(10 * SECOND);
-    const committed = () => run.hosts[0]?.member?.run?.node.log.committed;
-    const before = committed();
-    expect(isInStep(run)).toBe(true);
-    strike(run);
-    run.advance(20 * SECOND);
-    expect(committed()).toBe(before);
-  }
+/** A run without faults at 10 s, with its leader and followers. */
+function inLockstep({ scenario }: { scenario: Scenario } = withUnits({ faults: "none" })) {
+  const run = simulateHosts({ scenario, seed: 1 });
+  run.advance(10 * SECOND);
+  expect(isInStep(run)).toBe(true);
+  const leader = run.hosts.findIndex(({ member }) => member?.run?.node.role === "leader");
+  const followers = [...run.hosts.keys()].filter((node) => node !== leader);
+  const committed = () => run.hosts[leader]?.member?.run?.node.log.committed;
+  return { run, leader, followers, committed };
+}
+
+/** Without fleet nothing is proposed, so Raft stays at rest after a fault. */
+const IDLE = {
+  scenario: scenarioOf(
+    String(cluster({ duration: "40s", faults: "none" })).replace(
+      "{ name: fleet.service, command: start }",
+      "{ name: fleet.service }",
+    ),
+  ),
+};
+
+type Strike = (at: ReturnType<typeof inLockstep>) => void;
+
+test.each<[string, Strike]>([
+  ["cut off", ({ run, leader, followers }) => run.cut([leader], followers, false, 1)],
+  [
+    "paused",
+    ({ run, followers }) => {
+      for (const node of followers) run.pause(node);
+    },
+  ],
+  [
+    "switched off",
+    ({ run, followers }) => {
+      for (const node of followers) run.beginOutage(node, 1_000_000, false);
+    },
+  ],
+])(
+  "a leader whose followers are %s without notice commits nothing, and steps down",
+  (_, strike) => {
+    for (const subject of [withUnits({ faults: "none" }), IDLE]) {
+      const at = inLockstep(subject);
+      const before = at.committed();
+      strike(at);
+      at.run.advance(20 * SECOND);
+      expect(at.committed()).toBe(before);
+      expect(at.run.hosts[at.leader]?.member?.run?.node.role).not.toBe("leader");
+    }
+  },
+);
+
+test("a cut loses the proposal that is on its way in lockstep", () => {
+  const { run: ahead, committed: committedAhead } = inLockstep();
+  const before = committedAhead();
+  while (committedAhead() === before) ahead.advance(ahead.at + 100);
+  const { run, leader, followers, committed } = inLockstep();
+  run.advance(ahead.at - 200);
+  run.cut([leader], followers, false, 1);
+  run.advance(ahead.at + SECOND);
+  expect(committed()).toBe(before);
 });

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** The first release with Node 20, with a Linux that can trap the counter of arm64, and with a Docker that has containerd's image store. */
+/** The first release with a Linux that can trap the counter of arm64, and with a Docker that has containerd's image store. */
 export const SUITE = "trixie";
 const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
 

@@ -233,7 +233,10 @@ describe("faults", () => {
 
 describe("a property", () => {
   const shop = (options?: ClusterOptions) =>
-    withProgram(saying("sold 1", "leads true", 'call {"op":"write","value":1}', "return"), options);
+    withProgram(
+      saying("sold 1", "leads true", 'call {"op":"write","value":1}', "return", "ack"),
+      options,
+    );
   const once: Predicate = (now) => now.said("slod").length <= 1;
 
   test.each<[string, Predicate, RegExp]>([
@@ -252,8 +255,15 @@ describe("a property", () => {
     [
       "misspells one of two words",
       (now) => now.said("sold").length >= now.said("leds").length,
-      /^warning.*said "leads"/,
+      /^fails.*said "leads"/,
     ],
+    [
+      "misspells a word whose values it compares",
+      (now) => now.said("slod").every(({ value }) => value !== 7),
+      /^fails.*no said\("slod"\)/,
+    ],
+    ["misspells the word that it forbids", (now) => now.said("slod").length === 0, /^fails/],
+    ["forbids a word with a prefix", (now) => now.said("nack").length === 0, /^warning/],
     [
       "forbids one of two words",
       (now) => now.said("sold").length >= now.said("panic").length,

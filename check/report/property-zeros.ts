@@ -104,6 +104,7 @@ const unjudged: Rule = (property, counts, tally) => {
   const when = property.kind === "eventually" ? "at the end of any run" : "in any run";
   const needsItems =
     empty.some(({ kind }) => kind === "ready-made" || kind === "states") ||
+    empty.some((input) => meantBy(input, words) !== null) ||
     allowsOne(property, empty);
   return {
     text: `had nothing to judge: it found no ${emptyInputs(inputs).join(", ")} ${when}; ${advice}`,
@@ -127,15 +128,25 @@ const unanswered: Rule = (_, { inputs }, tally) => {
   };
 };
 
-const misspelt: Rule = (_, { inputs }, { words }) => {
-  for (const input of inputs.filter((each) => isWord(each) && each.found === 0)) {
-    const meant = words.has(input.name) ? null : nearest(input.name, [...words]);
+const misspelt: Rule = (_, { inputs }, tally) => {
+  for (const input of inputs) {
+    const meant = meantBy(input, tally.words);
     if (meant === null) continue;
-    const text = `reads ${inputText(input)}, but the programs said "${meant}" and never that`;
-    return { text, isOpen: false };
+    const text = `reads ${inputText(input)}, but the programs said "${meant}" and never that; check the spelling`;
+    return { text, isOpen: isSearch(tally) };
   }
   return null;
 };
+
+/** The word that the programs said in place of one that nobody said. A prefix, as in "uncommitted" or "nack", is no mistake. */
+function meantBy(input: TestedInput, words: ReadonlySet<string>): string | null {
+  const { name, found } = input;
+  if (!isWord(input) || found > 0 || words.has(name)) return null;
+  return nearest(
+    name,
+    [...words].filter((word) => !name.endsWith(word) && !word.endsWith(name)),
+  );
+}
 
 const uncontended: Rule = (_, { inputs }) => {
   const input = inputs.find(({ kind, name }) => kind === "ready-made" && name === CONTENDERS);

@@ -103,7 +103,8 @@ export function evaluate(
     return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   }
   if (typeof answer === "boolean") return answer;
-  const found = answer instanceof Promise ? "a promise" : String(answer);
+  const found =
+    answer instanceof Promise ? "a promise" : Array.isArray(answer) ? "an array" : String(answer);
   throw new PropertyMistake(`"${name}" returned ${found}; a property must return true or false`);
 }
 

@@ -110,6 +110,7 @@ export {
   UNREACHABLE,
   UPDATE_AGENT,
   type UpdateErrorClass,
+  USER_JOURNAL,
   updateErrorOf,
   updateErrorText,
   valueText,

@@ -15,8 +15,9 @@ import type { Timeline } from "../analysis/timeline/index.js";
 import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { noteSubject } from "./notes.js";
-import { reportOf, titleOf } from "./report.js";
+import { reportOf } from "./report.js";
 import { serviceLists } from "./service.js";
+import { titleOf } from "./text.js";
 
 /** Problems and faults before the others are only counted. */
 const ROWS_MAX = 12;
@@ -88,7 +89,7 @@ export function formatMarkdown(
           faults.map((row) => row.map(escaped)),
           ROWS_MAX,
         )),
-    `${escaped(titleOf(timeline, report))}${seed}: ${length}${day}.${report.sum === null ? "" : ` Log hash \`${code(report.sum)}\`.`}`,
+    `${escaped(titleOf(report))}${seed}: ${length}${day}.${report.sum === null ? "" : ` Log hash \`${code(report.sum)}\`.`}`,
     ...(report.replay === null ? [] : ["", "```sh", code(report.replay), "```"]),
     "",
   ].join("\n");

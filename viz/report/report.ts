@@ -8,7 +8,6 @@ import {
   type FoldRecord,
   fieldsOf,
   isTerminated,
-  listNames,
   listOf,
   printable,
   roleLabel,
@@ -320,9 +319,3 @@ export function replayCommand(
 /** A command for people who start the program in their own way. */
 export const orreryLine = (...words: readonly string[]): string =>
   ["orrery", ...words.map(quoteWord)].join(" ");
-
-/** What a log is called. Real logs have no name, but their hosts have. */
-export function titleOf(timeline: Timeline, { hosts, scenario }: Report): string {
-  if (!isImported(timeline)) return scenario;
-  return hosts.length === 0 ? "Logs" : `Logs of ${listNames(hosts.map(({ host }) => host))}`;
-}

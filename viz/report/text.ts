@@ -4,6 +4,7 @@ import {
   formatCount,
   formatDuration,
   formatTime,
+  listNames,
   printable,
 } from "../../core/view/index.js";
 import type { Report, ReportEvent, ReportFault, ReportLeader, ReportLoss } from "./data.js";
@@ -53,10 +54,16 @@ export function formatReport(report: Report, options: TextOptions): string {
   return `${lines.join("\n")}\n`;
 }
 
+/** What a log is called. Real logs have no name, but their hosts have. */
+export function titleOf({ hosts, log, scenario }: Report): string {
+  if (log === "run" || scenario !== "import") return scenario;
+  return hosts.length === 0 ? "Logs" : `Logs of ${listNames(hosts.map(({ host }) => host))}`;
+}
+
 /** The name of the run, and how long it took. */
 export function summary(report: Report, tone: Toner, width = WIDTH): string[] {
   const seed = report.seed === null ? "" : `, seed ${report.seed}`;
-  const title = clip(printable(`${report.scenario}${seed}`), width);
+  const title = clip(printable(`${titleOf(report)}${seed}`), width);
   const real =
     report.wall === null ? "" : `, in ${formatDuration(report.wall)}${ratio(report.speed)}`;
   const events = report.events === null ? "" : `${formatCount(report.events)} events, `;

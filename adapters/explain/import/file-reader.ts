@@ -130,6 +130,10 @@ export class FileReader {
     return this.#decoder.lacksItems && !this.#isGivenUp;
   }
 
+  get lacksSystem(): boolean {
+    return this.#decoder.lacksSystem;
+  }
+
   /** What was guessed about its lines, with `FILES` for its name. */
   get assumed(): readonly string[] {
     return this.#decoder.assumed;

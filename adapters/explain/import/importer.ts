@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { CUT_LIST, type Fields, NO_LOG } from "../../../core/view/index.js";
+import { CUT_LIST, type Fields, NO_LOG, USER_JOURNAL } from "../../../core/view/index.js";
 import { changeFacts, type Writers } from "./changes/index.js";
 import { addStates, Listing, placeLogs, placePeers } from "./cluster/index.js";
 import { ComplaintStore } from "./complaints.js";
@@ -89,8 +89,9 @@ export class Importer implements FileSink<FileReader> {
     const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
     for (const one of reader.listed) this.#listed.push(one);
     if (reader.lacksItems) this.skip(file, CUT_LIST);
+    if (reader.lacksSystem) this.skip(file, USER_JOURNAL);
     if (!reader.isLog) {
-      if (reader.listed.length > 0 || reader.lacksItems) return;
+      if (reader.listed.length > 0 || reader.lacksItems || reader.lacksSystem) return;
       this.skip(file, reader.isEmpty ? NO_LOG.empty : NO_LOG.otherText);
       if (reader.isEmpty && pathHost !== "" && /\.(?:log|json)$/.test(file))
         this.#silent.push(pathHost);

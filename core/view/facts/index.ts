@@ -41,6 +41,7 @@ export {
   clientName,
   NO_LOG,
   UNNAMED_HOST,
+  USER_JOURNAL,
 } from "./simulator.js";
 export {
   describe,

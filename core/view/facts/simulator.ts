@@ -20,6 +20,10 @@ export const NO_LOG = {
 /** Why an import may lack some nodes or pods of a file. */
 export const CUT_LIST = "part of its list is cut off or damaged; save it again with kubectl";
 
+/** Why an import lacks a part of a journal. */
+export const USER_JOURNAL =
+  "journalctl has shown only the lines of one user; run it again with sudo";
+
 /** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
 export const SIMULATOR = {
   "explorer.asked": plain("Up to 0.8: a client that explored etcd's API sent a request"),

@@ -1,4 +1,5 @@
 import { MEANINGS } from "../../../core/checks/cluster/index.js";
+import { SECOND } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import {
   compareNames,
@@ -85,10 +86,11 @@ export function storyOf(
   const isComplaint = cause.kind === "unknown" && !change && leadsComplaints(timeline, problem);
   const isQuote = isComplaint && !ready && problem !== changeProblem(timeline);
   const doubt = isQuote ? "; no line shows whether that did harm" : "";
+  const lasts = isUnrecovered(timeline, problem) ? "; no later line shows a recovery" : "";
   const present = ready ? `${ready.sentence}. Earlier, ` : "";
   return {
     problem,
-    sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${ending}${doubt}`,
+    sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${ending}${lasts}${doubt}`,
     because: why.text,
     ...(ending !== "" && { ending }),
     steps,
@@ -109,6 +111,12 @@ export function storyOf(
       ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
     ],
   };
+}
+
+/** Whether real logs end during an outage, whose length then only says when they were collected. */
+function isUnrecovered(timeline: Timeline, { kind, to, from }: Problem): boolean {
+  const isOutage = /^(?:unit|quorum|leader|member)$/.test(kind);
+  return isImported(timeline) && isOutage && to === null && timeline.duration - from >= SECOND;
 }
 
 /** Whether a problem is the first of real logs in which all have passed. */

@@ -21,8 +21,9 @@ import { type Html, json, type PageSection, page, plain, tag } from "../../page/
 import { clockText, datedText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
 import { noteSubject } from "../notes.js";
-import { orreryLine, replayCommand, reportOf, titleOf } from "../report.js";
+import { orreryLine, replayCommand, reportOf } from "../report.js";
 import { serviceLists } from "../service.js";
+import { titleOf } from "../text.js";
 import type { Incident } from "./incident.js";
 import { incidentOf, type TimelineIncident } from "./of-timeline.js";
 import { picture } from "./picture.js";
@@ -117,7 +118,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
     { id: "again", title: "See it yourself", body: again(timeline, report, context, moment.seq) },
   ];
   return page({
-    title: titleOf(timeline, report),
+    title: titleOf(report),
     lead: lead(stories[0], report, incident),
     sections,
     style: INCIDENT_STYLE,

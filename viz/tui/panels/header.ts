@@ -59,7 +59,7 @@ export function nameAndSeed(origin: Readonly<Record<string, unknown>>): {
   const scenario = origin.scenario;
   const named =
     typeof scenario === "object" && scenario !== null && "name" in scenario ? scenario.name : null;
-  const program = origin.program;
+  const program = origin.program === "import" ? "real logs" : origin.program;
   const name = typeof named === "string" ? named : typeof program === "string" ? program : "log";
   const seed = origin.seed;
   const isSeed = typeof seed === "number" || typeof seed === "string";

@@ -59,6 +59,8 @@ export class Decoder {
   /** Whose lines these are. A line without a label belongs to the one before it. */
   #label: Label = unlabelled("");
   #isHeaded = false;
+  /** Whether journalctl has said that it lacks the right to show the lines of the system. */
+  lacksSystem: boolean = false;
   /** In Markdown, whether this is outside the fences of code. */
   #isProse: boolean | null;
   #followsProse = false;
@@ -238,6 +240,7 @@ export class Decoder {
       const ahead = /^-- (?!.* ends? at )/.test(text) ? 360 * DAY : 0;
       if (stamp !== null) this.#out.date({ ...stamp, clock: stamp.clock + ahead });
     }
+    this.lacksSystem ||= text.startsWith("Hint: You are currently not seeing messages from");
     const boot = /^-- (?:Boot ([0-9a-f]{32})|Reboot) --/.exec(text);
     if (boot !== null) this.#label.boot = boot[1] ?? `after line ${this.#line}`;
     return /^(?:--(?: |$)|░░|lines \d+-\d+|Hint: |```|Attaching to \S|[+-] .{1,400} › )/.test(text);

@@ -316,6 +316,21 @@ test("another program that writes of a topic of etcd is not taken for it", () =>
   expect(storyOf(Timeline.of(header, records)).sentence).toMatch(/^db-1 reported/);
 });
 
+test("an outage that lasts to the end of the logs is not told as one that was over", () => {
+  const failed = line(7_000, "systemd[1]: db.service: Failed with result 'oom-kill'.");
+  const started = line(7_010, "systemd[1]: Started db.service - Database.");
+  expect(storyOf(read(...QUIET, failed)).sentence).toMatch(/; no later line shows a recovery$/);
+  expect(storyOf(read(...QUIET, failed, started)).sentence).toMatch(/^db.* for 10\.0 s[^;]*$/);
+});
+
+test("a journal that was read without the right to see the system gets no all-clear", () => {
+  const hint = "Hint: You are currently not seeing messages from other users and the system.";
+  const { header, records } = importTexts({ "h1.log": [hint, ...QUIET].join("\n") });
+  const { rootCause, notKnown } = storyOf(Timeline.of(header, records));
+  expect(rootCause.kind).toBe("unknown");
+  expect(notKnown).toEqual([expect.stringMatching(/^what the system wrote.*sudo/)]);
+});
+
 test("logs that are read up to a time before their trouble show no incident", () => {
   const lines = [...QUIET, line(7_200, logrus("kubelet", "fatal", "no luck"))];
   const { header, records } = importTexts({ "h1.log": lines.join("\n") });

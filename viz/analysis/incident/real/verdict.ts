@@ -9,6 +9,7 @@ import {
   NO_LOG,
   printable,
   textOf,
+  USER_JOURNAL,
 } from "../../../../core/view/index.js";
 import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
@@ -184,13 +185,17 @@ export function unreadLogs({ header }: Timeline): string[] {
       .filter((file) => fits(textOf(file, "file"), textOf(file, "reason")))
       .map((file) => printable(textOf(file, "file")));
   const cut = filesWith((_, reason) => reason === CUT_LIST);
-  const unread = filesWith(mayBeLog).filter((file) => !cut.includes(file));
+  const ofUser = filesWith((_, reason) => reason === USER_JOURNAL);
+  const unread = filesWith(mayBeLog).filter((file) => ![...cut, ...ofUser].includes(file));
   const later = filesWith((_, reason) => reason === NO_LOG.later);
   return [
     ...(unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`]),
     ...(cut.length === 0
       ? []
       : [`what is in ${listNames(cut)}: a part was not read, because it is cut off or damaged`]),
+    ...(ofUser.length === 0
+      ? []
+      : [`what the system wrote: in ${listNames(ofUser)}, ${USER_JOURNAL}`]),
     ...(later.length === 0 ? [] : [`what preceded ${listNames(later)}: no line is of that time`]),
   ];
 }

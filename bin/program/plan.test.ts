@@ -89,6 +89,22 @@ times: { reboot: 50s..100s, warm_up: 4m }`;
     expect(bad.running.high).toBeLessThanOrEqual(10);
   });
 
+  test("finds the number of reboots at once, also if no policy has a lock", async () => {
+    const { code, out } = await plan("--find", "max_reboots");
+    expect(out).toMatch(/^Passed.*\n.*no policy with max_reboots 1\)/);
+    expect(code).toBe(0);
+  });
+
+  test("cannot tell whether the rollout of Kubernetes nodes ends, if their pods are missing", async () => {
+    const items = [{ apiVersion: "v1", kind: "Node", metadata: { name: "n-1" } }];
+    const nodes = file("nodes.json", JSON.stringify({ kind: "List", items }));
+    const codeWith = async (...words: string[]) =>
+      (await orrery("plan", "rollout", nodes, "--to", "2.0.0", "--seeds", "2", ...words)).code;
+    expect(await codeWith()).toBe(3);
+    expect(await codeWith("--policy", file("kured.yaml", "reboot: { controller: kured }"))).toBe(3);
+    expect(await codeWith("--policy", careful)).toBe(0);
+  });
+
   test("says at once that a rollout never ends", async () => {
     const zero = file("zero.yaml", "update: { max_updates_per_period: 0 }\n");
     const { out } = await plan("--policy", zero);

@@ -77,6 +77,22 @@ test("nodes, with the zone, rack, version, cordon and taints", () => {
   ]);
 });
 
+test.each([
+  [{ readyReplicas: 2 }, [expect.stringMatching(/lacks the running pods of Deployment pay\/api/)]],
+  [{ replicas: 2 }, []],
+])("a workload with the status %j and no listed pod has the doubts %j", (status, reasons) => {
+  const metadata = { name: "api", namespace: "pay" };
+  const api = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec: { replicas: 2 },
+    status,
+  };
+  const { doubts = [] } = read(list(node("n-1"), pod("web"), api));
+  expect(doubts.map(({ reason }) => reason)).toEqual(reasons);
+});
+
 test("hosts of etcd with a role of their own are its only members", () => {
   const roles = ["etcd", "control-plane"].map((role) => ({
     [`node-role.kubernetes.io/${role}`]: "",

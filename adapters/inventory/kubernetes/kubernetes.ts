@@ -65,7 +65,8 @@ export class KubernetesReader {
   readonly #changes = new Map<string, Change>();
   /** The last file with pods that have a node. */
   #fileOfPods: Problems | null = null;
-  #unapplied: readonly string[] = [];
+  /** Why pods may be missing. */
+  #lacks: readonly string[] = [];
   #pods = 0;
   #isUsed = false;
   readonly #other: (kind: string, object: Field) => boolean;
@@ -118,8 +119,8 @@ export class KubernetesReader {
 
   /** What the objects lack, given what their sources are known to lack. Call it after `finish`. */
   gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
-    const unapplied = this.#unapplied.map((reason): Doubt => ({ about: "pods", reason }));
-    return this.#coverage.gaps([...known, ...unapplied], this.#snapshot.missingForWebhooks());
+    const lacks = this.#lacks.map((reason): Doubt => ({ about: "pods", reason }));
+    return this.#coverage.gaps([...known, ...lacks], this.#snapshot.missingForWebhooks());
   }
 
   /** @param isAlone - whether it is in neither a list nor a dump */
@@ -193,8 +194,9 @@ export class KubernetesReader {
     this.#files.clear();
     this.#namespace = namespace ?? "default";
     const { doubts, remarks } = this.#snapshot.apply([...this.#changes.values()], namespace);
-    this.#unapplied = doubts;
-    const empty = this.#snapshot.withoutPods();
+    const { idle, unlisted } = this.#snapshot.withoutPods();
+    const lack = `the input lacks the running pods of ${namesText(unlisted, NAMES_SHOWN)}; list the pods of all namespaces, with -A`;
+    this.#lacks = unlisted.length === 0 ? doubts : [...doubts, lack];
     const { cluster, snapshot: kubernetes } = this.#snapshot.finish();
     const gpu = gpuOf(kubernetes.nodes);
     const { budgets, labelKeys, pods } = podRows(kubernetes, cluster, gpu);
@@ -218,9 +220,9 @@ export class KubernetesReader {
       leftOut: [
         ...this.#leftOut.lines(),
         ...(nodes.length === 0 ? [] : this.#strays(problems)),
-        ...(empty.length === 0
+        ...(idle.length === 0
           ? []
-          : [`workloads that have no pods yet: ${namesText(empty, NAMES_SHOWN)}`]),
+          : [`workloads that have no pods yet: ${namesText(idle, NAMES_SHOWN)}`]),
       ],
       ...(remarks.length > 0 && { changes: remarks }),
       ...(gpu === null ? {} : { gpu }),

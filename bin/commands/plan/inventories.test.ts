@@ -271,7 +271,9 @@ describe("plan capacity --down", () => {
     const html = join(top, "page.html");
     answer([a, b, ...full, budget("web")], { down: 1, lose: "host", html });
     const page = readFileSync(html, "utf8");
-    expect(page).toMatch(/without host a<\/dt><dd>no place \(not enough cpu\): shop\/w1, shop\/w2/);
+    expect(page).toMatch(
+      /without host a<\/dt><dd>shop\/w1, shop\/w2 have no place: not enough cpu/,
+    );
     expect(page).toMatch(/cluster\.json.*<dt>command.*Orrery \d/s);
   });
 });

@@ -117,7 +117,10 @@ test.each([
   ["Ubuntu 22.04.5 LTS", "1.31.0", "unknown"],
   ["Bottlerocket OS 1.20.0 (aws-k8s-1.32)", "1.21.0", "done"],
 ])("on %s with Kubernetes 1.32, the release %s is %s", async (os, to, verdict) => {
-  const forecast = await rollout(managed("EKS", main(2), os), ` --to ${to}`);
+  const forecast = await rollout(
+    [...managed("EKS", main(2), os), ...pods("web", [1, 1])],
+    ` --to ${to}`,
+  );
   expect(forecast).toMatchObject({ policy: "EKS", verdict });
   expect(forecast.all?.middle ?? 0).toBeLessThan(HOUR / 4);
 });

@@ -22,6 +22,9 @@ import { accept } from "../../terminal/refuse.js";
 import { onPlatform } from "./platforms.js";
 import { chooseControllers, cordonDoubts, inventoryFor, releaseOf } from "./upgrades.js";
 
+const NODES_WITHOUT_PODS =
+  "the input has no pods, and only they show whether a drain would hang; add them, or give a --policy without a controller if no node is drained";
+
 /** A policy and its name in reports. */
 export interface NamedPolicy
   extends Pick<
@@ -77,8 +80,13 @@ export function openPolicies(
   };
   const onSystem = (named: NamedPolicy) =>
     withoutService(onPlatform(named, inventory, asked), inventory);
+  const lacksPods = inventory.kubernetes?.pods.length === 0 ? [NODES_WITHOUT_PODS] : [];
   if (names !== undefined)
-    return names.map((name) => onSystem(openPolicy(name, inventory, setting)));
+    return names.map((name) => {
+      const named = onSystem(openPolicy(name, inventory, setting));
+      if (named.policy.reboot.controller === undefined) return named;
+      return { ...named, doubts: [...(named.doubts ?? []), ...lacksPods] };
+    });
   if (asked.isDriven || setting.wasDriven) {
     const policy = accept(parsePolicyFile("", "", { ...setting, isDriven: true }));
     const leftOut = setting.wasDriven
@@ -98,7 +106,7 @@ export function openPolicies(
       setting.drains || isManaged
         ? builtInPolicy("rolling", setting)
         : { name: "no policy", policy: accept(parsePolicyFile("family: coreos", "")) };
-    const named = onSystem({ ...usual, doubts });
+    const named = onSystem({ ...usual, doubts: [...doubts, ...lacksPods] });
     const platforms = new Set(named.platformPools?.map(({ platform }) => platform));
     policies.push({ ...named, name: [...platforms].join(" and ") || named.name });
   }

@@ -206,7 +206,8 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     isDriven: flags.driver ?? false,
     to: flags.to,
   };
-  const plans = openPolicies(flags.policy, inventory, asked).map(
+  const opened = openPolicies(flags.policy, inventory, asked);
+  const plans = (flags.find?.includes("max_reboots") ? opened.map(withLock) : opened).map(
     ({ isStaged, name, ...rules }) => ({
       name,
       planned: planRollout({
@@ -273,6 +274,13 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   if (flags.json === true) printData(json, flags);
   else console.log(`${judgementText(judgement)}\n${forecasts.map(rolloutText).join("\n\n")}`);
   conclude(judgement.verdict);
+}
+
+/** Hosts without a lock obey no `max_reboots`. That key implies the lock in a policy's file, and so it does in a search. */
+function withLock(named: NamedPolicy): NamedPolicy {
+  const { policy } = named;
+  if (policy.reboot.strategy !== "reboot") return named;
+  return { ...named, policy: { ...policy, reboot: { ...policy.reboot, strategy: "etcd-lock" } } };
 }
 
 /** Of several policies, one that uses a time is enough. */

@@ -165,11 +165,15 @@ export class SnapshotReader {
     return new Changes(this.#drafts, changes, namespace);
   }
 
-  /** The workloads that should have pods, and have none. */
-  withoutPods(): string[] {
+  /** The workloads that should have pods, and have none in the input. The status of an `unlisted` one shows that some run. */
+  withoutPods(): { readonly idle: string[]; readonly unlisted: string[] } {
     const wanted = this.#workloads.wanted();
     const replicas = wanted.length === 0 ? null : replicasIn(this.#drafts);
-    return wanted.filter((title) => !replicas?.has(title));
+    const empty = wanted.filter((title) => !replicas?.has(title));
+    const { idle = [], unlisted = [] } = Object.groupBy(empty, (title) =>
+      this.#workloads.isRunning(title) ? "unlisted" : "idle",
+    );
+    return { idle, unlisted };
   }
 
   /** Pods on nodes that aren't listed are left out. `cluster` has the budgets before their status is considered. */

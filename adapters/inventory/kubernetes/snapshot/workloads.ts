@@ -20,6 +20,8 @@ export const WORKLOAD_KINDS: ReadonlyMap<string, string> = new Map(
 
 interface Workload {
   readonly replicas: number;
+  /** Whether its status counts a ready pod. */
+  readonly isRunning: boolean;
   readonly parent: Controller | null;
   readonly isParallel: boolean;
   /** It only waits for its finalizers, and makes no more pods. */
@@ -52,7 +54,8 @@ export class Workloads {
         ? readLabels(object.get("spec", "template", "metadata", "labels"))
         : {};
     const parent = controllerOf(object);
-    this.#all.set(title, { replicas, parent, isParallel, isDeleted, labels, template });
+    const isRunning = (readInteger(object.get("status", "readyReplicas")) ?? 0) > 0;
+    this.#all.set(title, { replicas, isRunning, parent, isParallel, isDeleted, labels, template });
   }
 
   templateOf({ kind, name }: Controller): Template | null {
@@ -61,6 +64,10 @@ export class Workloads {
 
   replicasOf(title: string): number | undefined {
     return this.#all.get(title)?.replicas;
+  }
+
+  isRunning(title: string): boolean {
+    return this.#all.get(title)?.isRunning === true;
   }
 
   /** Those that should have pods, without the ReplicaSets that belong to another object. */

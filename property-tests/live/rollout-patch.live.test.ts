@@ -21,9 +21,9 @@ describe.skipIf(whyNot("lab") !== null)("two hosts of Debian without slots", () 
     rmSync(lab.folder, { recursive: true, force: true });
   });
 
-  function apply(policy: string) {
+  function apply(policy: string, ...words: string[]) {
     writeFileSync(lab.path("policy.yaml"), policy);
-    return lab.rollout("--apply", "--out", lab.path("log"), "--rehearse-for", "1ms");
+    return lab.rollout("--apply", "--out", lab.path("log"), "--rehearse-for", "1ms", ...words);
   }
 
   test("apt-get patches each host once, although the driver is killed during it", async () => {
@@ -42,6 +42,16 @@ describe.skipIf(whyNot("lab") !== null)("two hosts of Debian without slots", () 
       Array(2).fill("x\nStatus: install ok installed\nVersion: 2\n"),
     );
     expect(boots()).toEqual([1, 1]);
+  });
+
+  test("a mirror that does not answer halts the patch, until the policy accepts that", async () => {
+    await lab.onAll("echo deb http://127.0.0.1:9/ ./ >/var/dead.list");
+    const update = "apt-get -o Dir::Etc::SourceList=/var/dead.list -o Acquire::Retries=0 update";
+    const { code, done, detail } = await apply(`install: ${update}\n`).finish();
+    expect({ code, done }).toEqual({ code: 1, done: 0 });
+    expect(detail).toContain("Some index files failed to download");
+    const lenient = `install: ${update} -o APT::Update::Error-Mode=persistent\n`;
+    expect(await apply(lenient, "--retry").finish()).toMatchObject({ code: 0, done: 2 });
   });
 
   test("without a gate, what the reboot loses halts after one host", async () => {

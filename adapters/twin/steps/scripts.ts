@@ -102,6 +102,13 @@ export interface Seen {
   readonly backend: Backend | undefined;
 }
 
+/**
+ * Nobody could answer a question of debconf. And `apt-get update` only warns of a mirror that it cannot reach, so the host would
+ * be done without its patches. apt reads this file first, so the host's own settings win.
+ */
+const UNATTENDED = `export DEBIAN_FRONTEND=noninteractive
+[ -n "\${APT_CONFIG-}" ] || { echo 'APT::Update::Error-Mode "any";' >"$d/apt.conf" && export APT_CONFIG="$d/apt.conf"; } || true`;
+
 function commandOf(
   { step, after }: Change,
   { status, backend }: Seen,
@@ -116,9 +123,8 @@ function commandOf(
     const handOver = step.successor === undefined ? "" : `${moveLeaderScript(step.successor)}\n`;
     return `${handOver}export SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1 SYSTEMCTL_SKIP_AUTO_KEXEC=1; systemctl reboot${insist} || [ "$(systemctl is-system-running)" = stopping ]`;
   }
-  // Nobody could answer a question of debconf.
   if (step.kind === "install" && step.command !== undefined)
-    return `export DEBIAN_FRONTEND=noninteractive\n${step.command}`;
+    return `${UNATTENDED}\n${step.command}`;
   if (backend === undefined) return `echo it has no slots any more >&2; false`;
   if (step.kind === "install") return backend.install(step.version, step.slot, status, image);
   if (step.kind === "mark-good") return backend.markGood(step.slot, after);

@@ -409,7 +409,7 @@ const runFields = {
     .array(nameIn(SITUATIONS))
     .default([])
     .describe(
-      "Situations that some runs must reach. `orrery check` fails if none of 100 or more seeds does",
+      "Situations that some runs must reach. `orrery check` cannot tell if none of 100 or more seeds does",
     ),
 };
 

@@ -23,8 +23,7 @@ export function graphOf(root: unknown): Graph {
   const itemOf = (value: unknown): Item => {
     if (value === undefined) return [];
     if (typeof value !== "object" || value === null) return value as Item;
-    const number = numbers.get(value) ?? numbers.size;
-    numbers.set(value, number);
+    const number = numbers.getOrInsert(value, numbers.size);
     return [number];
   };
   const nodes: Node[] = [];

@@ -74,9 +74,7 @@ export function daemonMachine(
   const { program } = definition;
   const guards = new WeakMap<readonly string[], AnyDaemon>();
   const guardFor = (peers: readonly string[]): AnyDaemon => {
-    const guard = guards.get(peers) ?? guarded(definition, { peers, steps: "whole" });
-    guards.set(peers, guard);
-    return guard;
+    return guards.getOrInsertComputed(peers, () => guarded(definition, { peers, steps: "whole" }));
   };
   return {
     name: "daemon",

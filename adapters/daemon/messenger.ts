@@ -63,15 +63,15 @@ export class Messenger {
 
   #pacerOf(to: string): Pacer {
     const { network, clock } = this.#options;
-    const pacer =
-      this.#pacers.get(to) ??
-      new Pacer(clock, (json, mark) =>
-        network.send(to, encode(this.#own, { mark }, json), (isSent) => {
-          if (json !== undefined) this.counts[isSent ? "sent" : "unsent"]++;
-        }),
-      );
-    this.#pacers.set(to, pacer);
-    return pacer;
+    return this.#pacers.getOrInsertComputed(
+      to,
+      () =>
+        new Pacer(clock, (json, mark) =>
+          network.send(to, encode(this.#own, { mark }, json), (isSent) => {
+            if (json !== undefined) this.counts[isSent ? "sent" : "unsent"]++;
+          }),
+        ),
+    );
   }
 
   #receive(bytes: Buffer, senders: readonly string[], address: string): void {

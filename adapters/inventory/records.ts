@@ -92,13 +92,12 @@ function sheetsOf(hosts: readonly Described[], of: Sheet["of"], choice: ColumnCh
   for (const { values } of hosts) {
     const headers = [...values.keys()].filter((key) => key !== "" && isShown(key));
     const id = headers.join("\0");
-    const sheet = sheets.get(id) ?? {
+    const sheet = sheets.getOrInsertComputed(id, () => ({
       of,
       headers,
       columns: findColumns(headers, HOST_COLUMNS, choice),
       records: [],
-    };
-    sheets.set(id, sheet);
+    }));
     sheet.records.push({ cells: headers.map((key) => values.get(key) ?? "") });
   }
   return [...sheets.values()];

@@ -205,9 +205,7 @@ export class Client implements Sender {
   }
 
   #server(host: string, port: number): Server {
-    const server = this.#known.get(`${host}:${port}`) ?? { host, port };
-    this.#known.set(`${host}:${port}`, server);
-    return server;
+    return this.#known.getOrInsert(`${host}:${port}`, { host, port });
   }
 
   /** Where a reply redirects to; null unless that is an open port of the simulation. */

@@ -25,10 +25,9 @@ export class Contacts {
     const { run, node: own } = this.client.process;
     if (from.node === own || to.node === own) return;
     const key = [`${from.node}:${from.port}`, `${to.node}:${to.port}`].sort().join();
-    const contact = this.#contacts.get(key) ?? {
+    const contact = this.#contacts.getOrInsertComputed(key, () => ({
       hosts: [run.simulation.name(from.node), run.simulation.name(to.node)],
-    };
-    this.#contacts.set(key, contact);
+    }));
     const status = statusOf(message);
     if (status !== null) contact.isRefused = status >= 400 && contact.isRefused !== false;
   }

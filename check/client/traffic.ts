@@ -117,8 +117,7 @@ async function exerciseRegister(
 ): Promise<void> {
   const { values, replies, forms } = registers;
   const key = `rq${String(Math.floor(client.now / REGISTER_LIFE)).padStart(6, "0")}`;
-  const sent = values.get(key) ?? [];
-  values.set(key, sent);
+  const sent = values.getOrInsert(key, []);
 
   if (client.below(2) === 0) {
     const { value } = client.newEntry();

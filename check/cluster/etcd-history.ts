@@ -30,8 +30,7 @@ export function etcdHistory(request = "request", response = "response"): Predica
     const [requests, responses] = [now.said(request), now.said(response)];
     const first = requests[0] ?? responses[0];
     if (first === undefined) return true;
-    const claims = runs.get(first) ?? new EtcdClaims(request);
-    runs.set(first, claims);
+    const claims = runs.getOrInsertComputed(first, () => new EtcdClaims(request));
     if (claims.add(requests, responses) || ends) judge(claims, ends);
     noteRelevant(now, "successful calls", claims.calls.filter((call) => call.response?.ok).length);
     return true;

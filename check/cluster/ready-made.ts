@@ -30,8 +30,7 @@ export function unique(what: string): Predicate {
   const compared = new WeakMap<Said, Map<string, Said>>();
   const check = (said: readonly Said[]): void => {
     if (said[0] === undefined) return;
-    const first = compared.get(said[0]) ?? new Map<string, Said>();
-    compared.set(said[0], first);
+    const first = compared.getOrInsert(said[0], new Map<string, Said>());
     for (const claim of said.slice(first.size)) {
       const earlier = first.get(keyOf(claim.value));
       if (earlier === undefined) first.set(keyOf(claim.value), claim);

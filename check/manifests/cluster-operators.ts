@@ -235,9 +235,8 @@ class OperatorSearch {
 
   #noteUnread({ kind, name }: Reference, why: string): void {
     const key = `${kind}: ${why}`;
-    const entry = this.#unread.get(key) ?? { kind, why, names: new Set() };
+    const entry = this.#unread.getOrInsert(key, { kind, why, names: new Set() });
     entry.names.add(name);
-    this.#unread.set(key, entry);
   }
 
   /** A text says why its operator cannot run. */

@@ -133,8 +133,7 @@ function withOwnSpecs(draft: Draft, change: (spec: PodSpec) => PodSpec): Draft {
   const changed = new Map<PodSpec, PodSpec>();
   const pods = draft.snapshot.pods.map((pod) => {
     if (!draft.own.has(pod.name)) return pod;
-    const spec = changed.get(pod.spec) ?? change(pod.spec);
-    changed.set(pod.spec, spec);
+    const spec = changed.getOrInsertComputed(pod.spec, () => change(pod.spec));
     return { ...pod, spec, requests: spec.requests };
   });
   return { ...draft, snapshot: { ...draft.snapshot, pods } };

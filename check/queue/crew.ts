@@ -40,13 +40,12 @@ export class Crew {
   async judge(campaign: CampaignTask<QueueTask>, range: SeedRange): Promise<void> {
     const { name, task } = campaign;
     const key = JSON.stringify([name, Object(task.scenario).programs]);
-    const team = this.#teams.get(key) ?? {
+    const team = this.#teams.getOrInsertComputed(key, () => ({
       pool: new Pool(this.#options.threads),
       subjects: new Map(),
       chunks: 0,
       usedAt: 0,
-    };
-    this.#teams.set(key, team);
+    }));
     team.chunks++;
     try {
       await this.#judgeWith(team, campaign, range);
@@ -64,8 +63,7 @@ export class Crew {
   ): Promise<void> {
     const { pool, subjects } = team;
     const key = JSON.stringify([task.scenario, task.search, task.properties]);
-    const subject = subjects.get(key) ?? subjectOf(name, task, this.#options);
-    subjects.set(key, subject);
+    const subject = subjects.getOrInsertComputed(key, () => subjectOf(name, task, this.#options));
     team.builds ??= buildsOf(subject.scenario);
     const own = await team.builds;
     for (const [i, build] of (task.builds ?? []).entries()) {

@@ -138,9 +138,7 @@ class Search {
 
   #begin(plan: FaultPlan): Promise<boolean> {
     const key = JSON.stringify(plan.faults);
-    const fails = this.#begun.get(key) ?? Promise.resolve(this.#stillFails(plan));
-    this.#begun.set(key, fails);
-    return fails;
+    return this.#begun.getOrInsertComputed(key, () => Promise.resolve(this.#stillFails(plan)));
   }
 
   /** Drops smaller and smaller parts of the plan. Starts with all of it, as some failures need no fault. */

@@ -44,14 +44,12 @@ export function allowsExecution(folder: string): boolean {
 
 /** @param folder - as `unpackImage` returns it */
 export function openImage(folder: string): UnpackedImage {
-  const image: UnpackedImage = opened.get(folder) ?? {
+  return opened.getOrInsertComputed(folder, () => ({
     folder,
     ...JSON.parse(fs.readFileSync(join(folder, INDEX), "utf8"), (key, value) =>
       key === "entries" && Array.isArray(value) ? new Map(value) : value,
     ),
-  };
-  opened.set(folder, image);
-  return image;
+  }));
 }
 
 /** Reads a file of an unpacked image. @throws CacheError, so that no program gets the error of a cache that has changed under it */

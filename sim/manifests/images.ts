@@ -94,8 +94,9 @@ export class Images {
     const given = names.find((name) => this.#files.has(name));
     const file = this.#files.get(given ?? "");
     const key = `${short} ${file}`;
-    const used = this.#used.get(key) ?? this.#add(item, image, repositoryOf(short), file);
-    this.#used.set(key, used);
+    const used = this.#used.getOrInsertComputed(key, () =>
+      this.#add(item, image, repositoryOf(short), file),
+    );
     this.#table[given ? "given" : "found"][given ?? short] = {
       program: used.program,
       user: used.user ?? "",

@@ -281,13 +281,12 @@ function linesOf(
     if (!isTodo(host)) return;
     const isLeader = planned === leader;
     const key = isLeader ? "leader" : sets.map((names) => Number(names.has(planned.name))).join("");
-    const line = lines.get(key) ?? {
+    const line = lines.getOrInsertComputed(key, () => ({
       hosts: [],
       next: 0,
       isLeader,
       minimums: minimums.filter(({ names }) => names.has(planned.name)),
-    };
-    lines.set(key, line);
+    }));
     line.hosts.push(host);
   });
   return [...lines.values()];

@@ -139,9 +139,7 @@ function neverUpdated(
         ? `budget ${plan.budgets[full]?.name} allows no disruption`
         : ((isWaiting ? futures.whyNot(host) : futures.whyNotBegun(host)) ??
           reasonOf(plan, host, wait));
-    const names = found.get(why);
-    if (names === undefined) found.set(why, [name]);
-    else names.push(name);
+    found.getOrInsert(why, []).push(name);
   });
   return [...found].map(([why, hosts]) => ({ hosts, why }));
 }

@@ -142,15 +142,14 @@ function troublesOf(digests: readonly Digest[]): Trouble[] {
   const found = new Map<string, Omit<Trouble, "ppm" | "pods"> & Joined>();
   for (const { host, isDown, kind, pods, stall } of digests.flatMap(({ troubles }) => troubles)) {
     const key = `${kind} ${host}`;
-    const joined = found.get(key) ?? {
+    const joined = found.getOrInsertComputed(key, () => ({
       kind,
       host,
       ...(isDown && { isDown }),
       ...(stall !== undefined && { stall }),
       reasons: new Map(),
       futures: 0,
-    };
-    found.set(key, joined);
+    }));
     joined.futures++;
     for (const each of pods) if (!joined.reasons.has(each.pod)) joined.reasons.set(each.pod, each);
   }

@@ -134,9 +134,7 @@ function budgetsByHost({ pods }: Inventory): ReadonlyMap<number, readonly number
   const found = new Map<number, number[]>();
   for (const { budgets, host, isBound } of pods) {
     if (host === null || isBound || budgets.length === 0) continue;
-    const known = found.get(host);
-    if (known === undefined) found.set(host, [...budgets]);
-    else known.push(...budgets);
+    found.getOrInsert(host, []).push(...budgets);
   }
   return found;
 }

@@ -32,8 +32,6 @@ export function needsOf(
   return hosts.map(({ hasOtherOs, isDue, version }) => {
     if (hasOtherOs) return false;
     if (isDue !== undefined) return isDue;
-    const needs = known.get(version) ?? needsUpdate(version, release);
-    known.set(version, needs);
-    return needs;
+    return known.getOrInsertComputed(version, () => needsUpdate(version, release));
   });
 }

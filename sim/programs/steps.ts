@@ -104,8 +104,7 @@ function runSteps(
     return;
   }
   const disk = Disks.of(line);
-  const done = released.get(disk) ?? new Set();
-  released.set(disk, done);
+  const done = released.getOrInsert(disk, new Set());
   const next = (): void => {
     if (line.isAlive && step.once && !done.has(step)) {
       // Nothing would repeat the step, so a power loss must not undo it.

@@ -46,7 +46,7 @@ const digests = new Map<string, string>();
 export function digestOf(path: string): string {
   const { dev, ino, ctimeMs, size } = statSync(path);
   const key = [dev, ino, ctimeMs, size].join();
-  const digest = digests.get(key) ?? createHash("sha256").update(readFileSync(path)).digest("hex");
-  digests.set(key, digest);
-  return digest;
+  return digests.getOrInsertComputed(key, () =>
+    createHash("sha256").update(readFileSync(path)).digest("hex"),
+  );
 }

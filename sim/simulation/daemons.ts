@@ -20,11 +20,8 @@ const knownPeers = new WeakMap<Scenario, Map<string, Peers>>();
  * it may run on any host.
  */
 export function peersOf(scenario: Scenario, program: string): Peers {
-  const known = knownPeers.get(scenario) ?? new Map<string, Peers>();
-  knownPeers.set(scenario, known);
-  const peers = known.get(program) ?? findPeers(scenario, program);
-  known.set(program, peers);
-  return peers;
+  const known = knownPeers.getOrInsert(scenario, new Map<string, Peers>());
+  return known.getOrInsertComputed(program, () => findPeers(scenario, program));
 }
 
 function findPeers({ hosts, units, timeline }: Scenario, program: string): Peers {

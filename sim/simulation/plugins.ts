@@ -98,9 +98,7 @@ export async function loadPlugins(
   });
   if (!dotenvs.ok) return dotenvs;
   if (plugins.length === 0) return { ok: true, value: scenario, warnings: [] };
-  const result = examined.get(scenario) ?? examine(scenario, plugins);
-  examined.set(scenario, result);
-  return result;
+  return examined.getOrInsertComputed(scenario, () => examine(scenario, plugins));
 }
 
 /** Each seed loads its scenario's plugins, and a seed of daemons takes hardly longer than this. */

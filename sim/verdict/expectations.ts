@@ -125,8 +125,7 @@ export class ExpectationMonitor {
     for (const steps of this.#steps.values()) steps.note(node, fact, at);
     switch (fact.kind) {
       case "systemd.unit": {
-        const hosts = this.#units.get(fact.unit) ?? new Set<number>();
-        this.#units.set(fact.unit, hosts);
+        const hosts = this.#units.getOrInsert(fact.unit, new Set<number>());
         if (fact.active === "active") hosts.add(node);
         else hosts.delete(node);
         return;

@@ -113,12 +113,10 @@ type Peers = Required<Pick<HostConfig, "directory" | "names">>;
 const knownPeers = new WeakMap<Scenario, Peers>();
 
 function peersOf(scenario: Scenario): Peers {
-  const peers = knownPeers.get(scenario) ?? {
+  return knownPeers.getOrInsertComputed(scenario, () => ({
     directory: Object.fromEntries(scenario.hosts.map(({ address, index }) => [address, index])),
     names: scenario.hosts.map(({ name }) => name),
-  };
-  knownPeers.set(scenario, peers);
-  return peers;
+  }));
 }
 
 function firstSlotOf({ start }: Scenario, { index }: HostSpec): Pick<HostConfig, "firstSlot"> {

@@ -58,9 +58,7 @@ export class ProcessTable {
   }
 
   #add(node: number, pid: number, process: Running): void {
-    const table = this.#running.get(node) ?? new Map<number, Running>();
-    table.set(pid, process);
-    this.#running.set(node, table);
+    this.#running.getOrInsert(node, new Map<number, Running>()).set(pid, process);
   }
 
   /** Sends a signal to a process. A host ignores the exit of a process that has already ended. */

@@ -315,8 +315,7 @@ export function misfitRows(hosts: readonly HostUse[], shown = NAMES_SHOWN): Row[
   const groups = new Map<string, string[]>();
   for (const { fit, misfit, name } of hosts) {
     if (misfit === undefined) continue;
-    const group = groups.get(misfitText(misfit)) ?? [];
-    groups.set(misfitText(misfit), group);
+    const group = groups.getOrInsert(misfitText(misfit), []);
     group.push(fit === 0 ? name : `${name} (after ${fit})`);
   }
   return [...groups]

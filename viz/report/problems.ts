@@ -28,8 +28,7 @@ class Problems {
   readonly #found = new Map<string, { kind: ReportProblem["kind"]; hosts: Set<string> }>();
 
   add(kind: ReportProblem["kind"], host: string, text: string): void {
-    const known = this.#found.get(text) ?? { kind, hosts: new Set<string>() };
-    this.#found.set(text, known);
+    const known = this.#found.getOrInsert(text, { kind, hosts: new Set<string>() });
     if (host !== "") known.hosts.add(host);
   }
 

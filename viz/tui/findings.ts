@@ -77,9 +77,7 @@ export class Findings {
   }
 
   static of(timeline: Timeline): Findings {
-    const known = Findings.#known.get(timeline) ?? new Findings(timeline);
-    Findings.#known.set(timeline, known);
-    return known;
+    return Findings.#known.getOrInsertComputed(timeline, () => new Findings(timeline));
   }
 
   /** True for a large log until `search`. It has no `problems` meanwhile, which does not mean that all is well. */
@@ -110,9 +108,7 @@ export class Findings {
   }
 
   story(problem: Problem): Story {
-    const story = this.#stories.get(problem) ?? storyOf(this.#timeline, problem);
-    this.#stories.set(problem, story);
-    return story;
+    return this.#stories.getOrInsertComputed(problem, () => storyOf(this.#timeline, problem));
   }
 
   /** The lanes of a problem. A large log has those of the last `renewLanes`, or null before the first. */
@@ -160,9 +156,7 @@ export class Findings {
     const usual = view.members.find(({ cluster }) => cluster !== "")?.cluster ?? "";
     for (const member of view.members) {
       if (!member.votes || member.removed) continue;
-      const voters = clusters.get(member.cluster || usual);
-      if (voters === undefined) clusters.set(member.cluster || usual, [member]);
-      else voters.push(member);
+      clusters.getOrInsert(member.cluster || usual, []).push(member);
     }
     let worst: Omit<Membership, "clusters"> | null = null;
     for (const [cluster, voters] of clusters) {

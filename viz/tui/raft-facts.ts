@@ -50,9 +50,7 @@ function read(timeline: Timeline, from: number): RaftFacts {
     const key = `${term} ${candidate}`;
     const yes = new Set([candidate]);
     const known = { term, candidate, yes, no: new Set<string>(), won: false, onlyAsked: true };
-    const election = elections.get(key) ?? known;
-    elections.set(key, election);
-    return election;
+    return elections.getOrInsert(key, known);
   };
   const isRaft = store.kinds.map((kind) => READ.has(kind));
   let left = READ_MAX;

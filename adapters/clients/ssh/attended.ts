@@ -147,8 +147,9 @@ export class SshTunnel {
   }
 
   async #forward(address: string): Promise<Duplex> {
-    const socket = this.#sockets.get(address) ?? join(this.#place.folder, `${this.#sockets.size}`);
-    this.#sockets.set(address, socket);
+    const socket = this.#sockets.getOrInsertComputed(address, () =>
+      join(this.#place.folder, `${this.#sockets.size}`),
+    );
     const request = (): Promise<number> =>
       this.#ssh(["-O", "forward", "-L", `${socket}:${address}`]);
     // The connection may have been idle for too long.

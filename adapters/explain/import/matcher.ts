@@ -159,9 +159,7 @@ export class Matchers {
     const programs = this.#programs.filter(({ tags }) => WRAPPER.test(tag) || tags.test(tag));
     if (programs.length === 0) return null;
     const key = programs.map((program) => this.#programs.indexOf(program)).join();
-    const matcher = this.#byNames.get(key) ?? new Matcher(programs);
-    this.#byNames.set(key, matcher);
-    return matcher;
+    return this.#byNames.getOrInsertComputed(key, () => new Matcher(programs));
   }
 }
 
@@ -169,7 +167,5 @@ const built = new WeakMap<readonly Program[], Matchers>();
 
 /** The matchers of a list of programs, which are built once. */
 export function matchersOf(programs: readonly Program[]): Matchers {
-  const matchers = built.get(programs) ?? new Matchers(programs);
-  built.set(programs, matchers);
-  return matchers;
+  return built.getOrInsertComputed(programs, () => new Matchers(programs));
 }

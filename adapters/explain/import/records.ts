@@ -125,8 +125,7 @@ function filesOf(facts: readonly Finding[], since: (at: Micros) => Micros): Impo
   for (const { kind, host, at, data } of facts) {
     if (kind !== "log.began" && kind !== "log.ended" && kind !== "cluster.listed") continue;
     const file = textOf(data, "file");
-    const from = began.get(`${file}\n${host}`) ?? since(at);
-    began.set(`${file}\n${host}`, from);
+    const from = began.getOrInsertComputed(`${file}\n${host}`, () => since(at));
     if (kind === "log.began") continue;
     const [lines, understood] = [numberOf(data, "lines"), numberOf(data, "understood")];
     files.push({ file, host, from, to: since(at), lines, understood });

@@ -35,9 +35,7 @@ const isDated = (file: ReadFile): boolean => /^(?:nothing|zone)$/.test(guessOf(f
 export function settleTimes(files: readonly ReadFile[], asked?: Micros): string[] {
   const notes = new Map<string, string[]>();
   const note = (file: ReadFile, sentence: string): void => {
-    const names = notes.get(sentence) ?? [];
-    names.push(file.file);
-    notes.set(sentence, names);
+    notes.getOrInsert(sentence, []).push(file.file);
   };
   const dated = files.filter(isDated);
   const zoned = dated.filter((file) => guessOf(file)?.isZoneOpen === false);
@@ -212,8 +210,7 @@ export function withoutDuplicates(facts: readonly Finding[]): Finding[] {
   return facts.filter(({ kind, host, at, entry: { file, message } }) => {
     if (kind === "log.began" || kind === "log.ended") return true;
     const key = `${host} ${kind} ${Math.floor(at / SECOND)} ${message}`;
-    const count = seen.get(key) ?? { file, inFile: 0, most: 0 };
-    seen.set(key, count);
+    const count = seen.getOrInsert(key, { file, inFile: 0, most: 0 });
     count.inFile = count.file === file ? count.inFile + 1 : 1;
     count.file = file;
     if (count.inFile <= count.most) return false;

@@ -60,11 +60,9 @@ export class Runs {
       scope,
       turn,
     ]);
-    const known = this.#done.get(key);
-    if (known !== undefined) return known;
-    const problems = problemsIn(this.execute(gone, budget, scope, turn));
-    this.#done.set(key, problems);
-    return problems;
+    return this.#done.getOrInsertComputed(key, () =>
+      problemsIn(this.execute(gone, budget, scope, turn)),
+    );
   }
 
   /** Logs are large, so only their problems are kept. @throws Stopped if the budget is spent */

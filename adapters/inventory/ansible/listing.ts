@@ -34,8 +34,7 @@ export function readAnsible(
   const found = new Map<string, string[]>(order.map((name) => [name, []]));
   for (const [group, field] of groups) {
     for (const name of listOf(field, "hosts")) {
-      const known = found.get(name) ?? [];
-      found.set(name, known);
+      const known = found.getOrInsert(name, []);
       if (!COMMON_GROUPS.includes(group) && !MEMBER_GROUPS.includes(group)) known.push(group);
     }
   }
@@ -174,8 +173,7 @@ function groupVariables(
   const byHost = new Map<string, Map<string, Field>>();
   for (const { name, variables } of ordered) {
     for (const host of name === "all" ? all : hostsOf(name, groups)) {
-      const own = byHost.get(host) ?? new Map<string, Field>();
-      byHost.set(host, own);
+      const own = byHost.getOrInsert(host, new Map<string, Field>());
       for (const [key, field] of variables) own.set(key, field);
     }
   }

@@ -81,12 +81,11 @@ export function withTablePods(rows: Rows, added: readonly PodRow[]): Rows {
     const selector = rules.labels.map(({ key, values }) => {
       return { key, operator: "In" as const, values: values ?? [] };
     });
-    const spec = specs.get(id) ?? {
+    const spec = specs.getOrInsertComputed(id, () => ({
       ...PLAIN_SPEC,
       requests: { ...others, [gpu]: Math.ceil(cards / 1_000), pods: 1 },
       nodeAffinity: selector.length === 0 ? [] : [[selector]],
-    };
-    specs.set(id, spec);
+    }));
     const pod = pendingPod(name, spec, kubernetes.owners.length);
     const node = host === null ? undefined : numbers.get(host);
     return node === undefined ? pod : { ...pod, node, phase: "Running", isReady: true };

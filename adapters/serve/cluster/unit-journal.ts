@@ -45,8 +45,7 @@ export class UnitJournal {
     }
     const message = this.#messageOf(kind, data, unit, key, waited);
     if (message === null || unit === "") return;
-    const entries = this.#entries.get(key) ?? [];
-    this.#entries.set(key, entries);
+    const entries = this.#entries.getOrInsert(key, []);
     const boot = this.#boots.get(host) ?? 1;
     entries.push({ cursor: ++this.#cursor, at: this.#clockOf(host), host, unit, boot, message });
     if (entries.length > ENTRIES_MAX) entries.shift();

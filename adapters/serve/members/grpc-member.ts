@@ -141,8 +141,7 @@ class ServedCall {
 const encoders = new Map<string, ReturnType<typeof encoderOf>>();
 
 function encode(path: string, message: Wire): Buffer {
-  const encoder = encoders.get(path) ?? encoderOf(path);
-  encoders.set(path, encoder);
+  const encoder = encoders.getOrInsertComputed(path, () => encoderOf(path));
   return encoder(message);
 }
 

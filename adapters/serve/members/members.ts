@@ -39,9 +39,7 @@ export class Members implements EtcdServers {
   /** The member that listens at an address; null if there is none. */
   at({ node, port }: Address): Member | null {
     if (port !== CLIENT_PORT || !this.#isServing(node)) return null;
-    const member = this.#members.get(node) ?? this.#start(node);
-    this.#members.set(node, member);
-    return member;
+    return this.#members.getOrInsertComputed(node, () => this.#start(node));
   }
 
   replied(call: number, reply: ClientReply): void {

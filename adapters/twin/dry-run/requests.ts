@@ -120,8 +120,7 @@ class Server {
     const [namespace, name] = partsOf(pod.name);
     const [scope, ownerName] = partsOf(owner.name).map(encodeURIComponent);
     const path = `/${group}/namespaces/${scope}/${resource}/${ownerName}`;
-    const read = this.#objects.get(owner) ?? this.#kubectl.send("GET", path);
-    this.#objects.set(owner, read);
+    const read = this.#objects.getOrInsertComputed(owner, () => this.#kubectl.send("GET", path));
     let object: unknown;
     try {
       object = JSON.parse(await read);
@@ -132,8 +131,9 @@ class Server {
     }
     const submission = submissionOf(object, name, pod.spec.labels);
     if (submission === null) return noTemplate(owner);
-    const creation = this.#creations.get(owner) ?? this.#dryRun(namespace, "pods", submission);
-    this.#creations.set(owner, creation);
+    const creation = this.#creations.getOrInsertComputed(owner, () =>
+      this.#dryRun(namespace, "pods", submission),
+    );
     const complaint = await creation;
     return complaint === null ? ADMITTED : creationAnswer(complaint, pod.requests);
   }

@@ -86,9 +86,8 @@ export function verificationOf(runs: readonly DryRun[]): Verification {
     if (outcome === "admitted") continue;
     const key = `${of} ${outcome} ${message}`;
     const result = isChecked ? outcome : "not-checked";
-    const finding = findings.get(key) ?? { of, result, message, pods: [] };
+    const finding = findings.getOrInsert(key, { of, result, message, pods: [] });
     finding.pods.push(pod);
-    findings.set(key, finding);
   }
   return {
     evictions: answers.eviction,

@@ -277,8 +277,9 @@ async function healthFor(
   if (known === undefined || purpose === "unlock") return null;
   const { spec, holders } = known;
   if (holders.size >= spec.slots && !holders.has(id)) return null;
-  const look = looks.get(spec) ?? lookAt(spec, etcdTls).finally(() => looks.delete(spec));
-  looks.set(spec, look);
+  const look = looks.getOrInsertComputed(spec, () =>
+    lookAt(spec, etcdTls).finally(() => looks.delete(spec)),
+  );
   const health = await look;
   // An operator may have added a gate in the meantime.
   return port.state.rebootGroups.get(group)?.spec === spec ? health : null;

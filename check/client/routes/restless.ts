@@ -33,8 +33,7 @@ export class Restless {
       this.leaveOut(key);
       return;
     }
-    const parts = this.#parts.get(key) ?? { columns: new Set(), keys: new Set() };
-    this.#parts.set(key, parts);
+    const parts = this.#parts.getOrInsert(key, { columns: new Set(), keys: new Set() });
     if (table.isOfKeys) for (const [name = ""] of added) parts.keys.add(name);
     else for (const column of columns) parts.columns.add(column);
   }

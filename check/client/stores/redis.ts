@@ -90,7 +90,7 @@ class RedisStore implements Store {
         const [key = "", value = "", dump = "", life, type = ""] = [...texts].map(String);
         const name = tableOf(key);
         const id = `${place} ${database} ${name}`;
-        const table = tables.get(id) ?? { name, columns: COLUMNS, isOfKeys: true, rows: [] };
+        const table = tables.getOrInsert(id, { name, columns: COLUMNS, isOfKeys: true, rows: [] });
         const row = [key, type, value, `${Number(life) >= 0}`].map(literal).join();
         const entry = {
           database,
@@ -98,7 +98,6 @@ class RedisStore implements Store {
           dump,
           lifeMs: Number(life) < 0 ? 0 : Math.max(1, Number(life)),
         };
-        tables.set(id, table);
         table.rows.push(row);
         this.#entries.set(table, (this.#entries.get(table) ?? new Map()).set(row, entry));
       }

@@ -62,8 +62,7 @@ export class SqlStore implements Store {
     const layouts = new Map<string, Layout>();
     for (const [quoted = "", column = "", value = ""] of rows) {
       const key = `${this.place} ${quoted}`;
-      const layout = layouts.get(key) ?? { key, quoted, columns: [], values: [] };
-      layouts.set(key, layout);
+      const layout = layouts.getOrInsert(key, { key, quoted, columns: [], values: [] });
       layout.columns.push(column);
       layout.values.push(value);
     }

@@ -55,8 +55,7 @@ export class Story {
     if (this.isMuted) return;
     const { host, unit, run } = caller;
     const pair = `${host} → ${peer}`;
-    const known = this.#connections.get(pair) ?? [];
-    this.#connections.set(pair, known);
+    const known = this.#connections.getOrInsert(pair, []);
     if (!known.includes(connection)) known.push(connection);
     const text = `  ${pair} #${known.indexOf(connection) + 1}: ${statement.text}${answer && ` ⇒ ${answer}`}`;
     this.#rows.push({

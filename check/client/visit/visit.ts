@@ -108,9 +108,9 @@ export class Visit {
   }
 
   linksOf(step: Step): readonly Link[] {
-    const links = this.#links.get(step) ?? step.fields.flatMap((each) => this.#linksIn(each, step));
-    this.#links.set(step, links);
-    return links;
+    return this.#links.getOrInsertComputed(step, () =>
+      step.fields.flatMap((each) => this.#linksIn(each, step)),
+    );
   }
 
   /** A field may be a value, or end with one as in `Bearer TOKEN`, or have ids within a longer text. */

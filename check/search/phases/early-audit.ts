@@ -79,8 +79,7 @@ export function asSeed<Task extends Subject>(task: Task): Task {
   const { scenario } = task;
   if (scenario.workload === undefined || endingWhenKept(task) === task) return task;
   const workload = { ...scenario.workload, endsWhenKept: "as-seed" } as const;
-  const known = ofSeeds.get(scenario) ?? { ...scenario, workload };
-  ofSeeds.set(scenario, known);
+  const known = ofSeeds.getOrInsert(scenario, { ...scenario, workload });
   return { ...task, scenario: known };
 }
 

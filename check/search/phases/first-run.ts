@@ -43,8 +43,9 @@ export function withFirstRun(
     if (task.scenario.workload === undefined) return runSeed();
     const isFirstSeed = !begun.has(task.scenario);
     begun.add(task.scenario);
-    const pending = firstRuns.get(task.scenario) ?? local.run(firstRunOf(task), signal);
-    firstRuns.set(task.scenario, pending);
+    const pending = firstRuns.getOrInsertComputed(task.scenario, () =>
+      local.run(firstRunOf(task), signal),
+    );
     const { first, tested, events } = await pending;
     // Each further run with an endless loop would take many seconds.
     if (

@@ -185,12 +185,7 @@ export class InvariantMonitor {
 
   /** Hosts may run members of several clusters; each cluster is checked separately. */
   #history(clusterId: string): GroupHistory {
-    let history = this.#clusters.get(clusterId);
-    if (history === undefined) {
-      history = new GroupHistory();
-      this.#clusters.set(clusterId, history);
-    }
-    return history;
+    return this.#clusters.getOrInsertComputed(clusterId, () => new GroupHistory());
   }
 
   #checkLeader(node: NodeIndex, term: number, at: Micros, seq: number): void {

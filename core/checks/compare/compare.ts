@@ -180,9 +180,8 @@ function settingDifferences({ name, seen, format, modelOf }: Setting): Differenc
 function byValue(seen: readonly Seen<number>[]): (Seen<number> & { readonly hosts: string[] })[] {
   const groups = new Map<number, Seen<number> & { readonly hosts: string[] }>();
   for (const one of seen) {
-    const group = groups.get(one.value) ?? { ...one, hosts: [] };
+    const group = groups.getOrInsert(one.value, { ...one, hosts: [] });
     if (one.event.host !== "") group.hosts.push(one.event.host);
-    groups.set(one.value, group);
   }
   return [...groups.values()].map((group) => ({ ...group, hosts: group.hosts.sort() }));
 }

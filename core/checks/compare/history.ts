@@ -132,8 +132,7 @@ export function settingsIn({ events }: History): SeenSettings {
     }
     for (const unit of unitsOf(event)) {
       const name = textOf(unit, "name");
-      const list = seen.restartDelay.get(name) ?? [];
-      seen.restartDelay.set(name, list);
+      const list = seen.restartDelay.getOrInsert(name, []);
       note(name, list, numberOf(unit, "restartDelay"));
     }
   }

@@ -113,8 +113,7 @@ export class Cluster {
     for (const [kind, count] of countEach(pods.map((pod) => this.kindOf(pod)))) {
       const reason = this.#lackOf(kind);
       const id = JSON.stringify(reason);
-      const known = reasons.get(id) ?? { reason, pods: 0 };
-      reasons.set(id, known);
+      const known = reasons.getOrInsert(id, { reason, pods: 0 });
       known.pods += count;
     }
     return {

@@ -12,11 +12,7 @@ export class Kinds {
 
   of({ requests, rules }: Kind): Kind {
     const id = `${requests.join()} ${isFree(rules) ? "" : JSON.stringify(rules)}`;
-    const known = this.#byId.get(id);
-    if (known !== undefined) return known;
-    const kind = { requests, rules };
-    this.#byId.set(id, kind);
-    return kind;
+    return this.#byId.getOrInsert(id, { requests, rules });
   }
 }
 

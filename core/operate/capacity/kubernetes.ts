@@ -285,10 +285,9 @@ export class KubernetesPlaces {
     if (!initial.pools?.some(({ growth }) => growth === "autoscaler")) return this.#plane;
     // Indexing a cluster costs far more than one question, so similar numbers share one.
     const atOnce = 4 ** Math.ceil(Math.log2(nodes) / 2);
-    const plane =
-      this.#growing.get(atOnce) ?? settled(withSpareNodes(initial, atOnce), this.#asked);
-    this.#growing.set(atOnce, plane);
-    return plane;
+    return this.#growing.getOrInsertComputed(atOnce, () =>
+      settled(withSpareNodes(initial, atOnce), this.#asked),
+    );
   }
 }
 

@@ -23,8 +23,7 @@ export function describeUnplaced(cluster: Cluster, ids: readonly number[], away:
   const bySpec = new Map<PodSpec, Reason>();
   const reasons = new Map<string, Unplaced["reasons"][number]>();
   for (const { isStuck, spec } of pods) {
-    const ofSpec = bySpec.get(spec) ?? reasonOf(cluster, spec, away);
-    bySpec.set(spec, ofSpec);
+    const ofSpec = bySpec.getOrInsertComputed(spec, () => reasonOf(cluster, spec, away));
     const [doubt] = spec.doubts;
     const reason = isStuck && doubt ? refused(doubt) : ofSpec;
     const id = JSON.stringify(reason);

@@ -58,8 +58,7 @@ export class Disks implements Extension {
 
   static of({ node, run }: Process): Disk {
     const [disks, prepared] = [(present as Disks).#disks, (present as Disks).#prepared];
-    const disk = disks.get(node) ?? new Disk(run, node);
-    disks.set(node, disk);
+    const disk = disks.getOrInsertComputed(node, () => new Disk(run, node));
     const earlier = prepared.get(node);
     if (earlier !== undefined) {
       prepared.delete(node);

@@ -71,8 +71,7 @@ export function launchSettingsOf(process: SimulatedProcess): Partial<ContainerSp
  */
 export function provideHostFiles(process: SimulatedProcess, overlay: Overlay): FileNode[] {
   const host = hostOf(process);
-  const texts = copied.get(overlay) ?? new Map<string, string>();
-  copied.set(overlay, texts);
+  const texts = copied.getOrInsert(overlay, new Map<string, string>());
   const made: FileNode[] = [];
   const add = (path: string, mode: number): FileNode => {
     const node = overlay.create(mode);

@@ -26,8 +26,7 @@ export function tryLock(owner: Process, fd: number, how: number, kind: LockKind)
   const disk = Disks.of(owner);
   const file = disk.file(owner, fd, "flock");
   if (file === undefined) throw failure("EBADF");
-  const held = locks.get(disk) ?? new Set();
-  locks.set(disk, held);
+  const held = locks.getOrInsert(disk, new Set());
   for (const lock of held)
     if (!lock.file.owner.isAlive || (lock.kind === kind && isOwn(lock, file))) held.delete(lock);
   if (how & LOCK.unlock) return true;

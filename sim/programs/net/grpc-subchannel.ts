@@ -56,8 +56,7 @@ export class Subchannel {
   ) {}
 
   static of(process: Process, address: Address, options: ChannelOptions): Subchannel {
-    const pool = pools.get(process) ?? new Map<string, Subchannel>();
-    pools.set(process, pool);
+    const pool = pools.getOrInsert(process, new Map<string, Subchannel>());
     const settings = settingsOf(options);
     const key = `${address.ip} ${address.port} ${Object.values(settings).join()}`;
     const known = pool.get(key);

@@ -5,9 +5,7 @@ import { type Process, swap } from "../runtime/index.js";
 export function perProcess<Value>(create: () => Value): (process: Process) => Value {
   const values = new WeakMap<Process, Value>();
   return (process) => {
-    const value = values.get(process) ?? create();
-    values.set(process, value);
-    return value;
+    return values.getOrInsertComputed(process, () => create());
   };
 }
 

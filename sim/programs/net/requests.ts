@@ -22,8 +22,7 @@ const conversations = new WeakMap<End<Buffer>, Conversation>();
 
 /** Finds the start of a request in what a client is about to send, for faults and facts. */
 export function clientWrites(client: End<Buffer>, bytes: Buffer): void {
-  const conversation = conversations.get(client) ?? { isHttp: false, asked: [] };
-  conversations.set(client, conversation);
+  const conversation = conversations.getOrInsert(client, { isHttp: false, asked: [] });
   const [, method, path = ""] = REQUEST_LINE.exec(bytes.toString("latin1", 0, LINE_MAX)) ?? [];
   conversation.isHttp ||= method !== undefined;
   const asked = {

@@ -39,8 +39,7 @@ export class Batch {
 
   /** Whether a call of this name may be an open point. */
   awaits(name: string): boolean {
-    const prefix = this.#prefixes.get(name) ?? idPrefixOf(name);
-    this.#prefixes.set(name, prefix);
+    const prefix = this.#prefixes.getOrInsertComputed(name, () => idPrefixOf(name));
     for (const id of this.open.keys()) if (id.startsWith(prefix)) return true;
     return false;
   }

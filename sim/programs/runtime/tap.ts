@@ -186,11 +186,9 @@ export class Tap {
   }
 
   #connectionOf(client: object): Connection {
-    const connection = this.#connections.get(client) ?? {
+    return this.#connections.getOrInsertComputed(client, () => ({
       conversation: new Conversation(this.mask),
-    };
-    this.#connections.set(client, connection);
-    return connection;
+    }));
   }
 
   /** Adds one write to the text of its note. The note that carries the value to a database also gets its statement and the answer. */

@@ -194,8 +194,7 @@ export class ProgramCounter {
   }
 
   #noteWork(program: Counts): void {
-    const missed = this.#endedBeforeWork.get(program) ?? this.#faults.ended;
-    this.#endedBeforeWork.set(program, missed);
+    const missed = this.#endedBeforeWork.getOrInsert(program, this.#faults.ended);
     if (this.#faults.begun > missed) program.hasMetFault = true;
   }
 
@@ -205,17 +204,16 @@ export class ProgramCounter {
   }
 
   #start(key: string, name: string, change: VersionChange | null): void {
-    const program = this.#programs.get(name) ?? {
+    const program = this.#programs.getOrInsert(name, {
       name,
       started: 0,
       said: 0,
       requests: 0,
       communicated: 0,
       endings: [],
-    };
+    });
     program.started++;
     if (change !== null) countChange(program, change.isRollback);
-    this.#programs.set(name, program);
     this.#processes.set(key, {
       program,
       lastLine: "",

@@ -58,9 +58,9 @@ const keyOf = ({ module, hash }: DotenvSpec): string => `${hash} ${module}`;
 function hashOf(values: Variables): string {
   const names = Object.keys(values).sort();
   const text = JSON.stringify(values, names);
-  const hash = hashes.get(text) ?? scryptSync(text, `orrery ${names}`, 16).toString("hex");
-  hashes.set(text, hash);
-  return hash;
+  return hashes.getOrInsertComputed(text, () =>
+    scryptSync(text, `orrery ${names}`, 16).toString("hex"),
+  );
 }
 
 /** Describes values that were read from a file, and keeps them for this thread. */
@@ -248,9 +248,7 @@ export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
 /** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
 export function secretsOf(scenario: Referring): Secrets {
   const specs = dotenvsOf(scenario);
-  const all = secrets.get(specs) ?? secretsOfFiles(specs);
-  secrets.set(specs, all);
-  return all;
+  return secrets.getOrInsertComputed(specs, () => secretsOfFiles(specs));
 }
 
 /** A thread gets a new copy of the scenario for each run, and deriving the forms of many values takes time. */

@@ -21,10 +21,10 @@ const keys = new Map<string, string>();
 /** The hash is slow, because a weak password could be guessed from it. It is the same on each machine, because a command must repeat its log. */
 function keyOf(name: string, value: string): string {
   const known = `${name}=${value}`;
-  const key =
-    keys.get(known) ?? `${name}_${scryptSync(value, `orrery ${name}`, 3).toString("hex")}`;
-  keys.set(known, key);
-  return key;
+  return keys.getOrInsertComputed(
+    known,
+    () => `${name}_${scryptSync(value, `orrery ${name}`, 3).toString("hex")}`,
+  );
 }
 
 const nameOf = (key: string): string => key.slice(0, key.lastIndexOf("_"));

@@ -141,8 +141,7 @@ function withAdditions(
       const host = result[node];
       if (host === undefined) continue;
       const old = host.cloudConfig;
-      const cloudConfig = merged.get(old) ?? mergeCloudConfig(old, addition);
-      merged.set(old, cloudConfig);
+      const cloudConfig = merged.getOrInsertComputed(old, () => mergeCloudConfig(old, addition));
       result[node] = { ...host, cloudConfig };
     }
   }

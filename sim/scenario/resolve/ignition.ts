@@ -147,8 +147,7 @@ export class IgnitionConfigs {
     if (own === undefined) return host;
     const added = this.#added.get(host.index) ?? [];
     const key = `${host.group} ${added}`;
-    const ignition = this.#results.get(key) ?? this.#run(own, added);
-    this.#results.set(key, ignition);
+    const ignition = this.#results.getOrInsertComputed(key, () => this.#run(own, added));
     return { ...host, osFamily: own.family, ignition };
   }
 

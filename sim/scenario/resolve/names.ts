@@ -32,9 +32,7 @@ export class Names {
     this.services = services;
     this.#byName = new Map(hosts.map((host) => [host.name, host.index]));
     for (const host of hosts) {
-      const group = this.#groups.get(host.group);
-      if (group === undefined) this.#groups.set(host.group, [host.index]);
-      else group.push(host.index);
+      this.#groups.getOrInsert(host.group, []).push(host.index);
     }
   }
 

@@ -87,11 +87,7 @@ export class Includes {
       );
       return null;
     }
-    const known = this.#texts.get(normal);
-    if (known !== undefined) return known;
-    const text = this.#read(path, normal);
-    this.#texts.set(normal, text);
-    return text;
+    return this.#texts.getOrInsertComputed(normal, () => this.#read(path, normal));
   }
 
   /** Returns the ID of an image, or null if it cannot be used. */

@@ -89,10 +89,9 @@ const configs = cached(() => new Map<string, readonly UnitText[]>());
 
 function unitsIn(timeline: Timeline, config: string): readonly UnitText[] {
   const known = configs(timeline);
-  const units =
-    known.get(config) ?? embeddedUnits(config).map(({ unit, text }) => parsed(unit, text));
-  known.set(config, units);
-  return units;
+  return known.getOrInsertComputed(config, () =>
+    embeddedUnits(config).map(({ unit, text }) => parsed(unit, text)),
+  );
 }
 
 const fleetUnits = cached((timeline) =>

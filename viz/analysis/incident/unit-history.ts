@@ -44,8 +44,7 @@ export const lapses = cached((timeline): readonly Lapse[] => {
   const hosts = new Map<string, { isUp: boolean; readonly units: Map<string, State> }>();
   for (const fact of facts(timeline, KINDS)) {
     const { kind, host, data, at } = fact;
-    const machine = hosts.get(host) ?? { isUp: true, units: new Map<string, State>() };
-    hosts.set(host, machine);
+    const machine = hosts.getOrInsert(host, { isUp: true, units: new Map<string, State>() });
     const begin = (unit: string, state: State, how: Lapse["how"]): Lapse => {
       if (state.open === null) {
         state.open = { how, host, unit, fact, isByJob: false, failures: [], from: at, to: null };
@@ -66,8 +65,7 @@ export const lapses = cached((timeline): readonly Lapse[] => {
     }
     const unit = textOf(data, "unit");
     if (!machine.isUp || !/\.(?:service|mount|socket)$/.test(unit)) continue;
-    const state = machine.units.get(unit) ?? { last: null, open: null, ranBefore: false };
-    machine.units.set(unit, state);
+    const state = machine.units.getOrInsert(unit, { last: null, open: null, ranBefore: false });
     const isRefusal =
       state.last?.data.active === "inactive" &&
       state.last.data.result !== "success" &&

@@ -26,12 +26,10 @@ export function daemonBars(timeline: Timeline): (readonly [name: string, Bar[]])
     }
     for (const { host, program, state } of living) {
       const key = `${program} ${host}`;
-      const copy = copies.get(key) ?? { program, host, moments: [] };
-      copies.set(key, copy);
+      const copy = copies.getOrInsert(key, { program, host, moments: [] });
       const fields = Object.entries(fieldsOf(state)).filter(([name, value]) => {
         if (!isPlain(value)) return false;
-        const seen = values.get(`${program} ${name}`) ?? new Set();
-        values.set(`${program} ${name}`, seen);
+        const seen = values.getOrInsert(`${program} ${name}`, new Set());
         return seen.size <= VALUES_MAX && seen.add(value).size <= VALUES_MAX;
       });
       const before = copy.moments.at(-1)?.[1];

@@ -42,8 +42,7 @@ export function hostUnitLanes(
     const { at, fields, host, kind } = fact;
     // The jobs of a run end as its units do, but a real log may have only the job.
     if (kind === "systemd.job" && !(isImported(timeline) && isFailedStart(fact))) continue;
-    const ofHost = open.get(host) ?? new Map();
-    open.set(host, ofHost);
+    const ofHost = open.getOrInsert(host, new Map());
     const unit = kind === "host.down" ? "" : fields.unit;
     const state = kind === "host.down" ? null : kind === "systemd.job" ? "failed" : stateOf(fields);
     if (state !== null && ofHost.get(unit)?.state === state) continue;
@@ -54,8 +53,7 @@ export function hostUnitLanes(
     }
     if (state === null || latest.units.has(unit)) continue;
     if (state === "active" && !unit.endsWith(".service")) continue;
-    const spans = units.get(unit) ?? { active: [], failed: [] };
-    units.set(unit, spans);
+    const spans = units.getOrInsert(unit, { active: [], failed: [] });
     const span = { host, from: at, to: null };
     spans[state].push(span);
     ofHost.set(unit, { state, span });

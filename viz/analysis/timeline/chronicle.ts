@@ -245,16 +245,8 @@ export class Chronicle {
   #unit(draft: Draft, name: string, at: Micros): void {
     const unit = draft.unit(name);
     if (unit === undefined) return;
-    let history = this.units.get(name);
-    if (history === undefined) {
-      history = { name, active: [], outages: [] };
-      this.units.set(name, history);
-    }
-    let open = this.#openUnits.get(name);
-    if (open === undefined) {
-      open = new Map();
-      this.#openUnits.set(name, open);
-    }
+    const history = this.units.getOrInsert(name, { name, active: [], outages: [] });
+    const open = this.#openUnits.getOrInsert(name, new Map());
     turnOver(open, unit.activeOn, at, (host) =>
       this.#add(history.active, { host, from: at, to: null }),
     );

@@ -17,9 +17,7 @@ const clocks = new WeakMap<LogHeader, Clock>();
 
 /** The clock of a log: recordings show the local time of day, real logs that of their own zone, and runs the time since they began. */
 export function clockOf(header: LogHeader): Clock {
-  const known = clocks.get(header) ?? createClock(header);
-  clocks.set(header, known);
-  return known;
+  return clocks.getOrInsertComputed(header, () => createClock(header));
 }
 
 function createClock(header: LogHeader): Clock {

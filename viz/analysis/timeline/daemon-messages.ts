@@ -49,9 +49,7 @@ export class DaemonMessages {
     const to = textOf(send, "to");
     const message = this.#add(index, { from: host, to, sent: index, effect });
     const key = JSON.stringify([host, to, send.message]);
-    const equal = this.#equal.get(key);
-    if (equal === undefined) this.#equal.set(key, [message]);
-    else equal.push(message);
+    this.#equal.getOrInsert(key, []).push(message);
   }
 
   /** Takes a stimulus `message`, before the effects of its step. */

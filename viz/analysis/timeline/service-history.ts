@@ -86,8 +86,10 @@ export class ServiceHistory {
   /** Returns null for any other log. */
   static of(timeline: Timeline): ServiceHistory | null {
     if (!isServiceLog(timeline.header)) return null;
-    const history = ServiceHistory.#known.get(timeline) ?? new ServiceHistory(timeline);
-    ServiceHistory.#known.set(timeline, history);
+    const history = ServiceHistory.#known.getOrInsertComputed(
+      timeline,
+      () => new ServiceHistory(timeline),
+    );
     if (history.#read < timeline.length)
       for (const fact of facts(timeline, KINDS, history.#read)) history.#add(fact);
     history.#read = timeline.length;

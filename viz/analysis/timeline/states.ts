@@ -25,8 +25,10 @@ export class States {
   set(name: string, { index, at }: LoggedFact, text: string, severity: Severity = "plain"): void {
     const state = { name: printable(name), text: printable(text), severity, at };
     if (state.text === (this.of(name)?.text ?? "")) return;
-    const track = this.#tracks.get(name) ?? { from: new Indexes(), states: [] };
-    this.#tracks.set(name, track);
+    const track = this.#tracks.getOrInsertComputed(name, () => ({
+      from: new Indexes(),
+      states: [],
+    }));
     if (track.from.has(index)) track.states.pop();
     else track.from.push(index);
     track.states.push(state);
@@ -66,8 +68,10 @@ export function foldOf<History extends Fold>(
 ): (timeline: Timeline) => History {
   const known = new WeakMap<Timeline, { readonly history: History; read: number }>();
   return (timeline) => {
-    const entry = known.get(timeline) ?? { history: create(timeline), read: 0 };
-    known.set(timeline, entry);
+    const entry = known.getOrInsertComputed(timeline, () => ({
+      history: create(timeline),
+      read: 0,
+    }));
     if (entry.read < timeline.length)
       for (const fact of facts(timeline, kinds, entry.read)) entry.history.add(fact);
     entry.read = timeline.length;

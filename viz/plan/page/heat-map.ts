@@ -73,9 +73,7 @@ function rowsOf(forecast: RolloutForecast): Row[] {
   names.forEach((_, host) => {
     if (before.has(host)) return;
     const zone = zones[host] ?? null;
-    const known = byZone.get(zone);
-    if (known === undefined) byZone.set(zone, [host]);
-    else known.push(host);
+    byZone.getOrInsert(zone, []).push(host);
   });
   const size = hostsPerRow(forecast);
   // With many small zones, rows have hosts of several.

@@ -93,9 +93,7 @@ function versionLines({ view }: Scene, width: number): Line[] {
   const hosts = view.hosts.filter((host) => !isTerminated(host) && host.version !== "");
   const versions = new Map<string, { running: number; ready: number }>();
   const countOf = (version: string) => {
-    const count = versions.get(version) ?? { running: 0, ready: 0 };
-    versions.set(version, count);
-    return count;
+    return versions.getOrInsert(version, { running: 0, ready: 0 });
   };
   for (const host of hosts) {
     countOf(host.version).running++;

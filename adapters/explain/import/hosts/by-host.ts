@@ -14,9 +14,7 @@ export function byHost(...steps: readonly HostPass[]): Pass {
     const quotes = findings.facts.filter(isQuote);
     for (const fact of findings.facts) {
       if (isQuote(fact)) continue;
-      const own = hosts.get(fact.host);
-      if (own === undefined) hosts.set(fact.host, [fact]);
-      else own.push(fact);
+      hosts.getOrInsert(fact.host, []).push(fact);
     }
     const facts = [...hosts.values()].flatMap((own) =>
       steps.reduce<readonly Finding[]>(

@@ -200,7 +200,7 @@ export class SnapshotReader {
       const isConfined = claims.length > 0 || this.#admission.hasQuota(namespace);
       const key = ownerKey(controller);
       const startTime = startTimes.get(key) ?? 0;
-      const known = owners.get(key) ?? {
+      const known = owners.getOrInsertComputed(key, () => ({
         id: owners.size,
         owner: {
           ...this.#workloads.ownerOf(controller, labels),
@@ -208,8 +208,7 @@ export class SnapshotReader {
           ...(startTime > 0 && { startTime }),
           ...this.#absenceOf(controller, namespace),
         },
-      };
-      owners.set(key, known);
+      }));
       return known.id;
     };
     const pods = drafts.flatMap((draft): Pod[] => {
@@ -569,9 +568,7 @@ function equalPods(pods: readonly DraftedPod[]): Map<string, EqualPods[]> {
 }
 
 function cached<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
-  const value = map.get(key) ?? make();
-  map.set(key, value);
-  return value;
+  return map.getOrInsertComputed(key, () => make());
 }
 
 const labelsOf = (object: Field): Labels => readLabels(object.get("metadata", "labels"));

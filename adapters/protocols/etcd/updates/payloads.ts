@@ -59,11 +59,7 @@ export class Payloads {
   }
 
   #of(version: string): Promise<Payload> {
-    const known = this.#payloads.get(version);
-    if (known !== undefined) return known;
-    const payload = simulatedPayload(version);
-    this.#payloads.set(version, payload);
-    return payload;
+    return this.#payloads.getOrInsertComputed(version, () => simulatedPayload(version));
   }
 
   /** Returns a response whose offers lead to the payloads, at the server with this `host`. */

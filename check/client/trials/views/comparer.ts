@@ -45,10 +45,9 @@ export class Comparer {
     const counts = (field: Field): boolean =>
       !this.#varying.has(nameOfField(field)) &&
       !this.ignored.some((name) => `.${field.path}.`.includes(`.${name}.`));
-    const changes =
-      this.#changes.get(state) ?? state.after.map((_, i) => changesOf(state, i, counts));
-    this.#changes.set(state, changes);
-    return changes;
+    return this.#changes.getOrInsertComputed(state, () =>
+      state.after.map((_, i) => changesOf(state, i, counts)),
+    );
   }
 
   /** A view that `found` lacks is left out. One that only `expected` lacks had nothing to show there. */

@@ -71,9 +71,7 @@ function treeOf(element: Element, depth: number): unknown {
   const groups = new Map<string, Element[]>();
   for (const [place, child] of children.entries()) {
     const name = CELL.test(child.tagName) ? `cell-${place + 1}` : nameOf(child);
-    const group = groups.get(name) ?? [];
-    groups.set(name, group);
-    group.push(child);
+    groups.getOrInsert(name, []).push(child);
   }
   const fields = [...groups].map(([name, group]) => {
     const trees = group.map((child) => treeOf(child, depth + 1));

@@ -93,8 +93,7 @@ export function changesOf(
     const field = { view, path, aspect };
     if (!counts(field)) return;
     const name = `${nameOfField(field)}\t${token}`;
-    const change = changes.get(name) ?? { ...field, token, amount: 0, isRelative: false };
-    changes.set(name, change);
+    const change = changes.getOrInsert(name, { ...field, token, amount: 0, isRelative: false });
     change.amount += sign * amount;
     change.isRelative ||= sign < 0 && amount !== 0;
   };

@@ -127,8 +127,9 @@ class Sweeper implements SweepResult {
       onSweep?.(sweep);
       // Threads that would idle meanwhile list the next hosts.
       for (const each of this.#targets.slice(i, i + (runsMax < Infinity ? 1 : runner.size))) {
-        const listed = listings.get(each) ?? this.#runner(signal)(short, listingOf(each));
-        listings.set(each, listed);
+        const listed = listings.getOrInsertComputed(each, () =>
+          this.#runner(signal)(short, listingOf(each)),
+        );
         listed.catch(() => {});
       }
       const points = this.#add(target, await (listings.get(target) as Promise<RunVerdict>));
@@ -176,8 +177,7 @@ class Sweeper implements SweepResult {
       .filter((point) => !known.has(keyOf(point)))
       .map(({ inBatch, ...point }) => {
         const name = `${host} ${inBatch ? readBatchPoint(inBatch).id : `${point.number} ${keyOf(point)}`}`;
-        const passed = this.passed.get(name) ?? [];
-        this.passed.set(name, passed);
+        const passed = this.passed.getOrInsert(name, []);
         sweep.faults += passed.length;
         return { inBatch, point: { ...point, host, passed, failed: [] } };
       });

@@ -342,11 +342,7 @@ export function attached<Key extends object, State>(
 ): (key: Key) => State {
   const states = new WeakMap<Key, State>();
   return (key) => {
-    const known = states.get(key);
-    if (known !== undefined) return known;
-    const state = make(key);
-    states.set(key, state);
-    return state;
+    return states.getOrInsertComputed(key, () => make(key));
   };
 }
 

@@ -80,8 +80,7 @@ export class TcpSocket extends InetSocket {
     if (this.backlog !== null) return;
     const { port: number } = this.autobind();
     if (this.hasRival) fail("EADDRINUSE");
-    const port = portsOf(this.kernel).get(number) ?? this.#openPort(number);
-    portsOf(this.kernel).set(number, port);
+    const port = portsOf(this.kernel).getOrInsertComputed(number, () => this.#openPort(number));
     port.listeners.add(this);
     this.backlog = [];
   }

@@ -85,11 +85,10 @@ export class UdpSocket extends InetSocket {
   #join(): DatagramSocket {
     const local = this.autobind();
     const ports = portsOf(this.kernel);
-    const port: Port = ports.get(local.port) ?? {
+    const port: Port = ports.getOrInsertComputed(local.port, () => ({
       socket: new DatagramSocket(local, null, () => UdpSocket.#distribute(port)),
       users: new Set(),
-    };
-    ports.set(local.port, port);
+    }));
     port.users.add(this);
     return port.socket;
   }

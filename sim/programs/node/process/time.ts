@@ -80,8 +80,7 @@ class Timer {
   }
 
   [Symbol.toPrimitive](): number {
-    const known = numbered.get(this.#process) ?? [];
-    numbered.set(this.#process, known);
+    const known = numbered.getOrInsert(this.#process, []);
     return known.indexOf(this) + 1 || known.push(this);
   }
 

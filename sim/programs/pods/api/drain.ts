@@ -111,8 +111,7 @@ export class Drain {
     for (const pod of this.view.all("Pod")) {
       const { title, kind, replicas } = this.view.ownerOf(pod);
       if (kind === "Job" || kind === "DaemonSet" || !controllerOf(pod) || hasEnded(pod)) continue;
-      const census = all.get(title) ?? { ready: 0, wanted: replicas ?? 0, nodes: new Set() };
-      all.set(title, census);
+      const census = all.getOrInsert(title, { ready: 0, wanted: replicas ?? 0, nodes: new Set() });
       if (replicas === undefined) census.wanted++;
       if (!isReady(pod)) continue;
       census.ready++;

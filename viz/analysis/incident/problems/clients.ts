@@ -37,8 +37,7 @@ export function clientProblems(timeline: Timeline): Problem[] {
     const names = [...members].sort(compareNames);
     const [[error] = [""]] = [...errors].sort((a, b) => b[1] - a[1]);
     const text = `clients of ${listNames(names)} ${LOSSES[error] ?? `got "${printable(error)}"`}`;
-    const problem = problems.get(text) ?? { members: names, index, spans: [] };
-    problems.set(text, problem);
+    const problem = problems.getOrInsert(text, { members: names, index, spans: [] });
     problem.spans.push({ from, to: to >= timeline.duration ? null : to });
   }
   return [...problems].flatMap(([text, { members, index, spans }]) => {

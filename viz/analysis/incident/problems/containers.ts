@@ -67,8 +67,7 @@ function lostIn(timeline: Timeline): Lost[] {
   const lost: Lost[] = [];
   const kinds = ["container.started", "container.exited", "host.rebooting", "host.down"] as const;
   for (const fact of facts(timeline, kinds)) {
-    const own = running.get(fact.host) ?? new Map<string, Start>();
-    running.set(fact.host, own);
+    const own = running.getOrInsert(fact.host, new Map<string, Start>());
     if (fact.kind === "container.exited") own.delete(fact.fields.name);
     else if (fact.kind === "container.started") {
       const { host, fields } = fact;

@@ -111,8 +111,7 @@ export function electionProblems(timeline: Timeline): Problem[] {
 function outsiderProblems(timeline: Timeline): Problem[] {
   const times = new Map<string, Span[]>();
   for (const { kind, host, fields, at } of facts(timeline, ["etcd.role", "etcd.stopped"])) {
-    const spans = times.get(host) ?? [];
-    times.set(host, spans);
+    const spans = times.getOrInsert(host, []);
     const last = spans.at(-1);
     const isLeaderless = kind === "etcd.role" && fields.role !== "leader" && fields.lead === "";
     if (last?.to === null && !isLeaderless) last.to = at;

@@ -179,8 +179,7 @@ function outages(timeline: Timeline, kind: "cluster.quorum" | "cluster.leader"):
   const clusters = new Map<string, { members: readonly string[]; readonly spans: Span[] }>();
   for (const { fields, at } of availability(timeline, kind)) {
     const id = fields.cluster;
-    const cluster = clusters.get(id) ?? { members: [], spans: [] };
-    clusters.set(id, cluster);
+    const cluster = clusters.getOrInsert(id, { members: [], spans: [] });
     cluster.members = [...fields.members].sort(compareNames);
     const last = cluster.spans.at(-1);
     if (fields.is === "lost") {

@@ -51,8 +51,7 @@ function bootsByHost(timeline: Timeline): Map<string, Boot[]> {
       for (const host of fact.fields.hosts) all.get(host)?.at(-1)?.operated.add(fact.data.unit);
       continue;
     }
-    const boots = all.get(fact.host) ?? [];
-    all.set(fact.host, boots);
+    const boots = all.getOrInsert(fact.host, []);
     const last = boots.at(-1);
     if (fact.kind === "host.up") boots.push({ up: fact, operated: new Set() });
     else if (last !== undefined) last.end ??= fact;

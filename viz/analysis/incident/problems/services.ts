@@ -47,8 +47,11 @@ function outagesByUnit(timeline: Timeline): Map<string, Service> {
       continue;
     }
     const { unit, active, sub } = fact.fields;
-    const service = services.get(unit) ?? { running: new Set(), ended: new Map(), outages: [] };
-    services.set(unit, service);
+    const service = services.getOrInsert(unit, {
+      running: new Set(),
+      ended: new Map(),
+      outages: [],
+    });
     if (sub === "running") {
       service.running.add(host);
       service.ended.delete(host);
@@ -122,8 +125,7 @@ export function workloadProblems(timeline: Timeline): Problem[] {
   const kinds = ["kubernetes.workload-down", "kubernetes.workload-up"] as const;
   for (const { kind, fields, at } of facts(timeline, kinds)) {
     const name = printable(fields.workload);
-    const spans = outages.get(name) ?? [];
-    outages.set(name, spans);
+    const spans = outages.getOrInsert(name, []);
     const last = spans.at(-1);
     if (kind === "kubernetes.workload-down") spans.push({ from: at, to: null });
     else if (last?.to === null) last.to = at;

@@ -337,9 +337,7 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
   const units = new Map<string, Lapse[]>();
   for (const lapse of lapses(timeline)) {
     if (!isHarm(timeline, lapse)) continue;
-    const before = units.get(lapse.unit);
-    if (before === undefined) units.set(lapse.unit, [lapse]);
-    else before.push(lapse);
+    units.getOrInsert(lapse.unit, []).push(lapse);
   }
   return [...units].flatMap(([unit, all]) => {
     const hosts = [...new Set(all.map(({ host }) => host))].sort(compareNames);

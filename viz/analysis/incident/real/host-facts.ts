@@ -68,8 +68,7 @@ export function around<Kind extends LoggedKind>(
 ): LoggedFact<Kind>[] {
   const lists = listsOf(timeline);
   const key = [host, ...kinds].join(" ");
-  const all = lists.get(key) ?? [...facts(timeline, kinds, 0, { host })];
-  lists.set(key, all);
+  const all = lists.getOrInsertComputed(key, () => [...facts(timeline, kinds, 0, { host })]);
   const next = countWhile(all, (fact) => fact.index <= index);
   const first = Math.max(
     countWhile(all, (fact) => fact.at < at - before),

@@ -157,19 +157,18 @@ function streaksIn(timeline: Timeline): Streak[] {
         open.delete(key);
       }
       if (!retried.isAttempt(fact)) continue;
-      const going = open.get(key) ?? {
+      const going = open.getOrInsert(key, {
         retried,
         first: fact,
         last: fact,
         telling: fact,
         attempts: 0,
         to: null,
-      };
+      });
       if (going.attempts++ === 0) streaks.push(going);
       going.last = fact;
       if (["step", "reason", "message", "pod"].some((field) => said(fact, field) !== ""))
         going.telling = fact;
-      open.set(key, going);
     }
   }
   for (const streak of open.values()) {

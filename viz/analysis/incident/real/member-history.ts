@@ -113,8 +113,9 @@ export class History {
   static readonly of: (timeline: Timeline) => History = cached((timeline) => new History(timeline));
 
   all<Kind extends LoggedKind>(...kinds: readonly Kind[]): readonly LoggedFact<Kind>[] {
-    const found = this.#facts.get(kinds.join()) ?? [...facts(this.timeline, kinds)];
-    this.#facts.set(kinds.join(), found);
+    const found = this.#facts.getOrInsertComputed(kinds.join(), () => [
+      ...facts(this.timeline, kinds),
+    ]);
     // The key of a list is its kinds.
     return found as readonly LoggedFact<Kind>[];
   }

@@ -85,8 +85,7 @@ export interface OpenFailure {
 export function openFailures(timeline: Timeline): OpenFailure[] {
   const byHost = new Map<string, Map<string, OpenFailure>>();
   for (const fact of facts(timeline, KINDS)) {
-    const open = byHost.get(fact.host) ?? new Map<string, OpenFailure>();
-    byHost.set(fact.host, open);
+    const open = byHost.getOrInsert(fact.host, new Map<string, OpenFailure>());
     // A boot tries again, and would report it again, unless the log ends too soon.
     if (fact.kind === "host.up")
       for (const [key, one] of open) if (!isRecent(timeline, one.fact)) open.delete(key);

@@ -86,8 +86,7 @@ export function joinReasons(all: readonly Reason[], subject: readonly string[] =
     if (isEffect === true && roots.has(cause?.facts[0]?.index ?? -1)) continue;
     if (text === "" && who.length === 0) continue;
     const key = `${lead}|${ofOne(text)}`;
-    const group = groups.get(key) ?? { lead, text, names: new Set() };
-    groups.set(key, group);
+    const group = groups.getOrInsert(key, { lead, text, names: new Set() });
     for (const name of who) group.names.add(name);
   }
   // After a clause about something else, `it` would be taken for that.

@@ -82,9 +82,7 @@ export const isOfEtcd = ({ kind }: Said): boolean => /^(?:etcd|raft)\./.test(kin
 
 /** Appends to the list of a key. */
 export function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
+  lists.getOrInsert(key, []).push(item);
 }
 
 export const byTime = (a: Finding, b: Finding): number => a.at - b.at;

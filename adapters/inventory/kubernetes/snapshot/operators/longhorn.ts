@@ -60,9 +60,8 @@ export class Longhorn {
   #addReplica(object: Field): void {
     const spec = object.get("spec");
     const volume = spec.get("volumeName").text();
-    const replicas = this.#replicas.get(volume) ?? new Map<string, Replica>();
+    const replicas = this.#replicas.getOrInsert(volume, new Map<string, Replica>());
     if (!this.#numbers.has(volume)) this.#numbers.set(volume, this.#numbers.size);
-    this.#replicas.set(volume, replicas);
     const node = spec.get("nodeID").text();
     // Longhorn has found no place for it, as for the third replica on two nodes.
     if (node === "") return;

@@ -44,11 +44,9 @@ const leaves = new Map<string, Buffer>();
 
 function cpuid(real: Stopped): void {
   const [leaf, subleaf] = [real.registers.readUInt32LE(R.rax), real.registers.readUInt32LE(R.rcx)];
-  let values = leaves.get(`${leaf} ${subleaf}`);
-  if (values === undefined) {
-    values = real.callInTracer(CPUID, leaf, subleaf);
-    leaves.set(`${leaf} ${subleaf}`, values);
-  }
+  const values = leaves.getOrInsertComputed(`${leaf} ${subleaf}`, () =>
+    real.callInTracer(CPUID, leaf, subleaf),
+  );
   for (const [i, register] of [R.rax, R.rbx, R.rcx, R.rdx].entries())
     real.set(register, (values.readInt32LE(4 * i) & ~(HIDDEN.get(leaf)?.[i] ?? 0)) >>> 0);
 }

@@ -15,9 +15,7 @@ import {
 function cached<Value>(find: (history: History) => Value): (history: History) => Value {
   const values = new WeakMap<History, Value>();
   return (history) => {
-    const value = values.get(history) ?? find(history);
-    values.set(history, value);
-    return value;
+    return values.getOrInsertComputed(history, () => find(history));
   };
 }
 

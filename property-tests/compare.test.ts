@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { modelOf } from "../adapters/explain/compare/model.js";
-import { LiveWorld, Recorder, rederive } from "../adapters/live/index.js";
+import { LiveWorld, Recorder } from "../adapters/live/index.js";
+import { rederive } from "../adapters/live/testing/rederive.js";
 import { HostRecorder } from "../adapters/twin/status/index.js";
 import { compareWithModel } from "../core/checks/compare/index.js";
 import { statusOf } from "../core/host/index.js";
@@ -149,7 +150,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
       expect(real?.min).toBeGreaterThanOrEqual(seen?.min ?? Infinity);
       expect(real?.min).toBeLessThanOrEqual(seen?.max ?? 0);
     }
-    expect(rederive(logs.recording.header, logs.recording.records).ok).toBe(true);
+    expect(rederive(logs.recording.records).ok).toBe(true);
   },
 );
 

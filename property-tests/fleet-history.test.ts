@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { judge, loadScenario, type Scenario, variantOf } from "../sim/index.js";
-import type { FleetProfile } from "../sim/scenario/index.js";
+import type { FleetProfile } from "../sim/scenario/spec/catalogue.js";
 import { sampled, scenariosIn } from "../sim/testing/sampled.js";
 
 /**

@@ -2,9 +2,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Parsed, SECOND } from "../core/kernel/index.js";
 import type { Inventory } from "../core/operate/capacity/index.js";
-import { type DriverState, rolloutDriver, waveOf } from "../core/operate/rollout/index.js";
+import { type DriverState, rolloutDriver } from "../core/operate/rollout/index.js";
 import { FakeHosts } from "../core/operate/rollout/testing/hosts.js";
-import { forecastRollout, PlanRunner, planRollout } from "../sim/plan/index.js";
+import { waveOf } from "../core/operate/rollout/testing/wave.js";
+import { forecastRollout, planRollout } from "../sim/plan/index.js";
+import { PlanRunner } from "../sim/plan/plan-runner.js";
 import { parseDriverPolicy, parsePolicyFile } from "../sim/scenario/index.js";
 
 /** `ORRERY_PLAN_CASES=5000` runs so many cases. `ORRERY_TEST_SEED` chooses others. */

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { DAY, HOUR, type Micros, SECOND } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
 import { createSimulation, NO_FAULTS, parseScenario, type Scenario } from "../sim/index.js";
-import { PlanRunner } from "../sim/plan/index.js";
+import { PlanRunner } from "../sim/plan/plan-runner.js";
 import { openPlan } from "./conformance/plan/staged-plan.js";
 
 const SEEDS = runs(10);

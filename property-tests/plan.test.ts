@@ -4,12 +4,9 @@ import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../core/kernel/index.js"
 import { runs } from "../core/kernel/testing/sample.js";
 import { CONTROLLERS, ONE_POOL, windowOfLength } from "../core/models/drain-controller/index.js";
 import { parseWindow, UTC_TABLE } from "../core/models/update/index.js";
-import {
-  type PlannedGroup,
-  type PlannedSpan,
-  PlanRunner,
-  type RolloutPlan,
-} from "../sim/plan/index.js";
+import type { RolloutPlan } from "../sim/plan/index.js";
+import { PlanRunner } from "../sim/plan/plan-runner.js";
+import type { PlannedGroup, PlannedSpan } from "../sim/plan/rollout-plan.js";
 import { Machines } from "../sim/plan/testing/machines.js";
 
 const span = (...values: Micros[]): fc.Arbitrary<PlannedSpan> =>

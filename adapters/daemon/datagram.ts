@@ -4,6 +4,7 @@
  */
 import { isUtf8 } from "node:buffer";
 import { JsonCopier } from "../../core/checks/guard/index.js";
+import { parseJson } from "../../core/kernel/index.js";
 import type { DropReason } from "./handle.js";
 import type { Receipt } from "./pacer.js";
 
@@ -63,9 +64,5 @@ export function decode(bytes: Buffer, senders: readonly string[]): Decoded {
 }
 
 function fieldsOf(bytes: Buffer): Readonly<Record<string, unknown>> {
-  try {
-    return isUtf8(bytes) ? Object(JSON.parse(bytes.toString())) : {};
-  } catch {
-    return {};
-  }
+  return isUtf8(bytes) ? Object(parseJson(bytes.toString())) : {};
 }

@@ -2,7 +2,7 @@
 import { isIP, SocketAddress } from "node:net";
 import { constants } from "node:os";
 import type { AnyDaemon } from "../../core/host/index.js";
-import { compareNames, valueText } from "../../core/view/index.js";
+import { compareNames, isFields, valueText } from "../../core/view/index.js";
 import { DaemonError } from "./error.js";
 
 /** Where and how a daemon runs for real. */
@@ -67,8 +67,6 @@ const OPTIONS = [
 const NAME = /^[^\s/\p{C}]{1,128}$/u;
 
 const isText = (value: unknown): value is string => typeof value === "string";
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 function refuse(option: string, found: unknown, expected: string): never {
   throw new DaemonError(`${option} is ${valueText(found)}; expected ${expected}`);
@@ -88,7 +86,7 @@ export function checkDefinition(definition: AnyDaemon): void {
 
 /** @throws DaemonError for the first option that is wrong */
 export function settingsOf(options: RunDaemonOptions): Settings {
-  if (!isObject(options as unknown))
+  if (!isFields(options as unknown))
     refuse("the second argument", options, "{ host, peers, folder }");
   const unknown = Object.keys(options).find((key) => !OPTIONS.includes(key));
   if (unknown !== undefined)
@@ -102,7 +100,7 @@ export function settingsOf(options: RunDaemonOptions): Settings {
   if (!isText(folder) || folder === "")
     refuse("folder", folder, "the path of a folder for this copy's stored value and log");
   if (!Array.isArray(args) || !args.every(isText)) refuse("args", args, "a list of strings");
-  if (!isObject(environment) || !Object.values(environment).every(isText))
+  if (!isFields(environment) || !Object.values(environment).every(isText))
     throw new DaemonError("environment must be an object whose values are strings");
   if (!Number.isSafeInteger(logBytes) || logBytes < 10_000)
     refuse("logBytes", logBytes, "a whole number, at least 10000");
@@ -113,9 +111,9 @@ export function settingsOf(options: RunDaemonOptions): Settings {
 }
 
 function hostsOf({ peers, others = {} }: RunDaemonOptions): Pick<Settings, "peers" | "others"> {
-  if (!isObject(peers) || Object.keys(peers).length === 0)
+  if (!isFields(peers) || Object.keys(peers).length === 0)
     refuse("peers", peers, 'the address of each copy by its name, such as { a: "127.0.0.1:7101" }');
-  if (!isObject(others))
+  if (!isFields(others))
     refuse(
       "others",
       others,
@@ -168,7 +166,7 @@ export const addressText = ({ hostname, port }: Omit<Peer, "name">): string =>
 
 function etcdOf(given: RunDaemonOptions["etcd"]): EtcdAccess | null {
   if (given === undefined) return null;
-  const access = (isObject(given) ? given : { endpoints: [given].flat() }) as EtcdAccess;
+  const access = (isFields(given) ? given : { endpoints: [given].flat() }) as EtcdAccess;
   const { endpoints, tls: _tls, user: _user, ...others } = access;
   const isUrl = (url: unknown): boolean =>
     isText(url) && /^https?:\/\/[^/@]+\/?$/.test(url) && URL.canParse(url);

@@ -23,7 +23,7 @@ export {
   settingsIn,
 } from "./controllers/index.js";
 export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";
-export { INVENTORY_FORMATS, type InventoryFormat, inventoryBytesMax } from "./formats.js";
+export { INVENTORY_FORMATS, type InventoryFormat } from "./formats.js";
 export { readHostList } from "./host-list.js";
 export {
   COLLECT_COMMAND,

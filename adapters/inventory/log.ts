@@ -4,7 +4,9 @@ import {
   LogDecoder,
   type LogHeader,
   type LogRecord,
+  parseJson,
 } from "../../core/kernel/index.js";
+import { fieldsOf } from "../../core/view/index.js";
 import { measureTimes } from "../../sim/twin/index.js";
 import { type LogStatus, logProblem } from "../files/orlog/index.js";
 import { isObject } from "./field.js";
@@ -172,7 +174,7 @@ class RecordedHosts implements LogHosts {
     const key = textOf(data.key);
     if (kind === "observed.delete") this.#machines.delete(key);
     if (kind !== "observed.put") return;
-    const machine = parseObject(textOf(data.value));
+    const machine = fieldsOf(parseJson(textOf(data.value)));
     const values = new Map(Object.entries(textsOf(machine.Metadata)));
     this.#machines.set(key, { name: textOf(machine.ID), values, spot: () => START });
   }
@@ -185,15 +187,6 @@ class RecordedHosts implements LogHosts {
     }));
     const hosts = driven.length > 0 ? driven : [...this.#machines.values()];
     return [...describedHosts(hosts, this.#choice, this.#problems).hosts];
-  }
-}
-
-function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
   }
 }
 

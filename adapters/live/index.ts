@@ -21,20 +21,8 @@ export {
   link,
 } from "./link.js";
 export { chatText, post, reasonOf, splitLogin } from "./post.js";
-export {
-  contentOf,
-  Recorder,
-  type RecordSink,
-  type Segments,
-  splitKind,
-  WORLD_STARTED,
-} from "./record.js";
-export {
-  type Divergence,
-  type Rederived,
-  Rederiver,
-  rederive,
-} from "./rederive.js";
+export { contentOf, Recorder, type RecordSink, type Segments, splitKind } from "./record.js";
+export { type Divergence, type Rederived, Rederiver } from "./rederive.js";
 export { packRoutine, unpackRoutine, WORLD_ROUTINE } from "./routine.js";
 export { stateFromJson, stateToJson } from "./snapshot.js";
 export { LiveWorld, type RunningMachine } from "./world.js";

@@ -1,20 +1,14 @@
 import { expect, test } from "vitest";
-import {
-  LOG_VERSION,
-  type LogRecord,
-  type Machine,
-  type Micros,
-  type TimerEffect,
-  type TimerFired,
+import type {
+  LogRecord,
+  Machine,
+  Micros,
+  TimerEffect,
+  TimerFired,
 } from "../../core/kernel/index.js";
-import {
-  type LiveClock,
-  LiveWorld,
-  Recorder,
-  type RecordSink,
-  rederive,
-  WORLD_STARTED,
-} from "./index.js";
+import { type LiveClock, LiveWorld, Recorder, type RecordSink } from "./index.js";
+import { WORLD_STARTED } from "./record.js";
+import { rederive } from "./testing/rederive.js";
 
 type Stimulus = { readonly kind: "count"; readonly by: number } | TimerFired;
 type Fact = { readonly kind: "counter.counted"; readonly total: number };
@@ -32,7 +26,6 @@ const counter: Machine<{ first: number }, { total: number }, Stimulus, Fact, Eff
   },
 };
 const MACHINES = new Map([[counter.name, counter]]);
-const HEADER = { orrery: LOG_VERSION, kind: "recording", origin: {} } as const;
 
 /** A clock that a test moves. */
 class HandClock implements LiveClock {
@@ -162,7 +155,7 @@ test("a log that cannot be written ends the world", () => {
 });
 
 test("a recording re-derives", () => {
-  expect(rederive(HEADER, recorded(), MACHINES)).toEqual({
+  expect(rederive(recorded(), MACHINES)).toEqual({
     ok: true,
     stimuli: 6,
     facts: 4,
@@ -184,7 +177,7 @@ test("whichever record is changed, dropped, repeated or moved, re-deriving names
     ];
     if (record.type !== "stimulus") broken.push(["dropped", records.toSpliced(index, 1)]);
     for (const [how, list] of broken) {
-      const result = rederive(HEADER, list, MACHINES);
+      const result = rederive(list, MACHINES);
       // A stimulus may be changed or repeated into another story only if the outcomes still fit.
       if (record.type === "stimulus" && record.kind === "counter.timer" && how === "changed")
         continue;
@@ -200,21 +193,21 @@ test("whichever record is changed, dropped, repeated or moved, re-deriving names
 test("a recording cut anywhere is right as far as it goes, and its successor begins anew", () => {
   const records = recorded();
   for (let cut = 1; cut <= records.length; cut++) {
-    expect(rederive(HEADER, records.slice(0, cut), MACHINES)).toMatchObject({ ok: true });
+    expect(rederive(records.slice(0, cut), MACHINES)).toMatchObject({ ok: true });
   }
   const started = { ...records[0], seq: 100, kind: WORLD_STARTED } as LogRecord;
   const again = { ...records[1], seq: 101 } as LogRecord;
   const resumed = [...records.slice(0, 4), started, again];
-  expect(rederive(HEADER, resumed, MACHINES)).toMatchObject({ ok: true });
+  expect(rederive(resumed, MACHINES)).toMatchObject({ ok: true });
 });
 
 test("a machine that is not known, or no machine at all, is a divergence and no crash", () => {
   const records = recorded();
-  expect(rederive(HEADER, records, new Map())).toMatchObject({
+  expect(rederive(records, new Map())).toMatchObject({
     ok: false,
     divergence: { seq: 1, derived: 'no machine called "counter" is known' },
   });
-  expect(rederive(HEADER, records.toSpliced(1, 1), MACHINES)).toMatchObject({
+  expect(rederive(records.toSpliced(1, 1), MACHINES)).toMatchObject({
     ok: false,
     divergence: { seq: 2 },
   });

@@ -1,9 +1,10 @@
-import type { LogHeader, LogRecord, Machine, Micros } from "../../core/kernel/index.js";
+import type { LogRecord, Machine, Micros } from "../../core/kernel/index.js";
 import { discoveryRegistry } from "../../core/models/discovery/index.js";
 import { fleetd } from "../../core/models/fleet/index.js";
 import { observer } from "../../core/operate/observe/index.js";
 import { rolloutDriver } from "../../core/operate/rollout/index.js";
 import { clusterWatcher, hostWatcher } from "../../core/operate/status/index.js";
+import { isFields } from "../../core/view/index.js";
 import { link } from "./link.js";
 import {
   contentOf,
@@ -18,7 +19,7 @@ import { unpackRoutine, WORLD_ROUTINE } from "./routine.js";
 import { stateFromJson } from "./snapshot.js";
 
 /** A machine whose stimuli come from JSON. */
-type RecordedMachine = Machine<unknown, unknown, Kinded, Kinded, Kinded>;
+export type RecordedMachine = Machine<unknown, unknown, Kinded, Kinded, Kinded>;
 
 /** The machines in recordings of `observe`, `drive`, `rollout` and `discovery`, by name. */
 export const LIVE_MACHINES: ReadonlyMap<string, RecordedMachine> = new Map<string, RecordedMachine>(
@@ -170,7 +171,7 @@ export class Rederiver {
     if (record.kind === WORLD_CONTINUED) return this.#continue(record);
     const name = splitKind(record.kind);
     const seat = name === null ? undefined : this.#seats.get(seatId(record.host, name.machine));
-    if (name === null || seat === undefined || !isObject(record.data)) {
+    if (name === null || seat === undefined || !isFields(record.data)) {
       return diverge(record, null, "no machine on this host accepts this stimulus");
     }
     return this.#step(record, seat, { ...record.data, kind: name.kind });
@@ -178,9 +179,9 @@ export class Rederiver {
 
   #create(record: LogRecord): Divergence | null {
     const { data, host } = record;
-    const name = isObject(data) ? data.machine : undefined;
+    const name = isFields(data) ? data.machine : undefined;
     const machine = typeof name === "string" ? this.#machines.get(name) : undefined;
-    if (machine === undefined || !isObject(data)) {
+    if (machine === undefined || !isFields(data)) {
       return diverge(record, null, `no machine called ${JSON.stringify(name)} is known`);
     }
     const state = machine.create(data.config);
@@ -189,8 +190,8 @@ export class Rederiver {
   }
 
   #continue(record: LogRecord): Divergence | null {
-    const seats = isObject(record.data) ? stateFromJson(record.data.machines) : null;
-    for (const seat of Array.isArray(seats) ? seats.filter(isObject) : []) {
+    const seats = isFields(record.data) ? stateFromJson(record.data.machines) : null;
+    for (const seat of Array.isArray(seats) ? seats.filter(isFields) : []) {
       const machine = this.#machines.get(String(seat.machine));
       if (machine === undefined) continue;
       this.#seats.set(seatId(String(seat.host), machine.name), { machine, state: seat.state });
@@ -239,15 +240,6 @@ export class Rederiver {
   }
 }
 
-/** Replays a whole recording. One that a crash cut short is right if it is right up to there. */
-export function rederive(
-  _header: LogHeader,
-  records: Iterable<LogRecord>,
-  machines: ReadonlyMap<string, RecordedMachine> = LIVE_MACHINES,
-): Rederived {
-  return new Rederiver(machines).pushAll(records);
-}
-
 const seatId = (host: string, machine: string): string => `${machine}/${host}`;
 
 const show = ({ type, kind, data }: RecordContent): string =>
@@ -256,8 +248,4 @@ const show = ({ type, kind, data }: RecordContent): string =>
 function diverge(record: LogRecord, cause: number | null, derived: string): Divergence {
   const { seq, at, host, type, kind, data } = record;
   return { seq, at, host, cause, derived, recorded: `${type} ${kind} ${JSON.stringify(data)}` };
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return value !== null && typeof value === "object" && !Array.isArray(value);
 }

@@ -26,7 +26,6 @@ export {
   DatabaseStorage,
   DataProblem,
   FolderStorage,
-  readServiceState,
   rederiverFor,
   SERVICE_PROGRAM,
   ServiceLogReader,

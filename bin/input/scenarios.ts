@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Parsed } from "../../core/kernel/index.js";
+import { baseName } from "../../core/text/words/index.js";
 import { failedIn, nearest } from "../../sim/scenario/index.js";
 import { PACKAGE_FOLDER } from "../terminal/package.js";
 
@@ -97,16 +98,12 @@ function kindOf(path: string): "file" | "folder" | "missing" {
 
 /** Names in the folder `written`, names that contain its last part, or else the ones spelt almost like it. */
 function similarNames(written: string, names: readonly string[]): readonly string[] {
-  const last = lastPart(written.replace(/\/+$/, "").replace(/\.ya?ml$/, "")).toLowerCase();
+  const last = baseName(written.replace(/\/+$/, "").replace(/\.ya?ml$/, "")).toLowerCase();
   if (last === "") return [];
-  const same = names.filter((name) => lastPart(name) === last);
+  const same = names.filter((name) => baseName(name) === last);
   const within = names.filter((name) => last.length > 2 && name.includes(last));
-  const meant = nearest(last, names.map(lastPart));
-  const near = names.filter((name) => lastPart(name) === meant);
+  const meant = nearest(last, names.map(baseName));
+  const near = names.filter((name) => baseName(name) === meant);
   const best = [same, within, near].find((some) => some.length > 0) ?? [];
   return best.slice(0, SUGGESTIONS_MAX);
-}
-
-function lastPart(name: string): string {
-  return name.slice(name.lastIndexOf("/") + 1);
 }

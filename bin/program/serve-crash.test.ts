@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { EtcdGrpcClient } from "../../adapters/clients/etcd/index.js";
+import { EtcdGrpcClient } from "../../adapters/clients/etcd/testing/grpc-client.js";
 import { openLog } from "../../adapters/files/orlog/index.js";
 import { reservePorts } from "../../adapters/protocols/etcd/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";

@@ -16,7 +16,7 @@ import { adminApi } from "../../adapters/update-service/index.js";
 import { memoryPort } from "../../adapters/update-service/testing/memory-port.js";
 import { mockPeer, PATIENT } from "../../adapters/update-service/testing/mock-peer.js";
 import { APP, GROUP, haltRollout } from "../../adapters/update-service/testing/served.js";
-import { FCOS_APP_ID } from "../../core/operate/update-server/index.js";
+import { FCOS_APP_ID } from "../../core/operate/update-server/defaults.js";
 import { FLATCAR } from "../../core/operate/update-server/testing/questions.js";
 import { check, GRAPH, RECORDED, ZINCATI } from "../testing/clients/requests.js";
 import { scratch } from "../testing/program.js";

@@ -2,12 +2,12 @@ import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { send } from "../../adapters/protocols/web/testing/client.js";
-import { readServiceState } from "../../adapters/update-service/index.js";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
 import {
   type StartedService,
   startUpdateService,
 } from "../../adapters/update-service/testing/process.js";
+import { readServiceState } from "../../adapters/update-service/testing/read-state.js";
 import { ELSEWHERE } from "../../adapters/update-service/testing/served.js";
 import { createGenerator, DAY, nextBelow } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";

@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from "vitest";
-import { type Verdict, worstVerdict } from "../../core/kernel/index.js";
+import type { Verdict } from "../../core/kernel/index.js";
+import { worstVerdict } from "../../core/kernel/verdict.js";
 import { conclude, endWith } from "./exit.js";
 
 afterEach(() => {

@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import { execute, type Runner } from "../../sim/runs/index.js";
+import type { Runner } from "../../sim/runs/index.js";
+import { execute } from "../../sim/runs/runners/runner.js";
 import { lendWorker } from "../commands/check/runners.js";
 
 /** Executes runs as a thread of the pool does, but in this one, which keeps the programs' thread. Nothing watches for a run that hangs. */

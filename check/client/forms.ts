@@ -2,6 +2,8 @@
  * Tells a success from a refusal where both have the status 200, as in GraphQL and JSON-RPC. No protocol is assumed:
  * a reply confirms its write if it has the form of a reply whose write was read back.
  */
+
+import { parseJson } from "../../core/kernel/index.js";
 import type { Exchange, Sender } from "./exchange.js";
 import { hasJsonObject, type Reply } from "./protocols.js";
 
@@ -163,10 +165,5 @@ const masked = (word: string): string => (/\d/.test(word) ? NUMBERED : word);
 
 /** An object or a list; undefined for any other text. */
 function parsed(body: string): unknown {
-  if (!/^\s*[{[]/.test(body)) return undefined;
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
+  return /^\s*[{[]/.test(body) ? parseJson(body) : undefined;
 }

@@ -1,7 +1,7 @@
 /** Follows the connections between the servers. They show what a request needs, and why a service does not recover. */
 import { MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
 import type { ConnectionWatcher, End } from "../../sim/programs/net/index.js";
-import { followAsyncSites, kept, siteBehindCall } from "../../sim/programs/runtime/index.js";
+import { followAsyncSites, siteBehindCall } from "../../sim/programs/runtime/index.js";
 import type { Client } from "./client.js";
 
 /** All connections that one host has opened to another. */
@@ -82,7 +82,10 @@ export class Links implements ConnectionWatcher {
     else if (link !== null) this.#replied(link, asking);
     else if (asking.owner.node === this.client.process.node) {
       const { now } = this.client;
-      const request = kept(this.#requests, asking, () => ({ sentAt: now, links: new Set<Link>() }));
+      const request = this.#requests.getOrInsertComputed(asking, () => ({
+        sentAt: now,
+        links: new Set<Link>(),
+      }));
       if (!sender.isClient) request.repliedAt ??= now;
     }
   }
@@ -124,7 +127,7 @@ export class Links implements ConnectionWatcher {
   #linkOf({ owner, remote }: End<unknown>): Link | null {
     if (owner.unit === "" || owner.node === remote.node) return null;
     const peer = owner.run.simulation.name(remote.node);
-    return kept(this.#links, `${owner.host} ${peer}`, () => ({
+    return this.#links.getOrInsertComputed(`${owner.host} ${peer}`, () => ({
       host: owner.host,
       peer,
       dialledAt: -Infinity,

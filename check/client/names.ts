@@ -1,4 +1,6 @@
 /** Finds the values of names such as `{token}` in replies, and puts them into requests. */
+
+import { parseJson } from "../../core/kernel/index.js";
 import { isFormWithBrackets, type Reply, splitRequest, typeOf } from "./protocols.js";
 
 /** The value of a name, if it has one. */
@@ -19,17 +21,10 @@ export function valueIn(reply: Reply, name: string): string | undefined {
 
 /** The field nearest to the top, so that the `id` of a note wins over that of its author. */
 function fieldIn(body: string, name: string): string | undefined {
-  const queue: [path: string, value: unknown][] = [];
-  try {
-    // Numbers are read as text, because an id of 64 bits would be rounded.
-    const quote = (token: string): string => (token.startsWith('"') ? token : `"${token}"`);
-    queue.push([
-      ".reply",
-      JSON.parse(body.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, quote)),
-    ]);
-  } catch {
-    return undefined;
-  }
+  // Numbers are read as text, because an id of 64 bits would be rounded.
+  const quote = (token: string): string => (token.startsWith('"') ? token : `"${token}"`);
+  const reply = parseJson(body.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, quote));
+  const queue: [path: string, value: unknown][] = [[".reply", reply]];
   for (const [path, value] of queue) {
     if (typeof value === "string" && path.endsWith(`.${name}`)) return value;
     if (typeof value !== "object" || value === null) continue;

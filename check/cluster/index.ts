@@ -1,11 +1,7 @@
 /** `cluster()`, with which a test describes a cluster and its properties. `check/index.ts` exports it to users. */
 
-export {
-  checkProperties,
-  type PropertyFailure,
-  type PropertyReport,
-  type Seeds,
-} from "./check.js";
+export type { PropertyFailure, PropertyReport, Seeds } from "./check.js";
+export { checkProperties } from "./check.js";
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
 export type { DaemonOptions, DaemonRequest } from "./daemons.js";
 export { etcdHistory } from "./etcd-history.js";

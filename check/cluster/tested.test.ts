@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Tested } from "../../sim/runs/index.js";
-import { testedLines } from "../report/index.js";
+import { testedLines } from "../report/tested.js";
 import { type Cluster, linearizable, oneLeader, PropertyViolation, unique } from "./index.js";
 import { saying, small, withProgram } from "./testing.js";
 

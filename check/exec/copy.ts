@@ -1,3 +1,4 @@
+import { parseJson } from "../../core/kernel/index.js";
 import type { Line } from "./line.js";
 import { type End, LINE_MAX, type ProcessGroup, type ProcessGroups } from "./processes.js";
 
@@ -123,14 +124,5 @@ export function claimOf(line: string): Readonly<Record<string, string>> | null {
   if (text === "") return { what };
   // As numbers, two different IDs of 64 bits could be equal.
   const isLong = /^-?\d+$/.test(text) && !Number.isSafeInteger(Number(text));
-  return { what, value: !isLong && isJson(text) ? text : JSON.stringify(text) };
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return { what, value: !isLong && parseJson(text) !== undefined ? text : JSON.stringify(text) };
 }

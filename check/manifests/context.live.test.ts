@@ -11,7 +11,7 @@ import { whyNot } from "../../property-tests/live/needs.js";
 import { isReady } from "../../property-tests/oracles/kubernetes/api.js";
 import { KubernetesLab } from "../../property-tests/oracles/kubernetes/lab.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
-import { apiPath } from "../../sim/scenario/index.js";
+import { apiPath } from "../../sim/scenario/api-programs.js";
 import { boundClaim, deployment, node, object, service, textOf } from "./testing/objects.js";
 import { customOf, definitionOf, inNamespace, madeBy, operatorOf } from "./testing/operator.js";
 

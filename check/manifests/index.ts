@@ -9,6 +9,5 @@
  */
 export { dumpCluster } from "./context.js";
 export { keepManifests, keepStandardInput } from "./kept.js";
-export { readManifests } from "./read.js";
 export { scenarioOfManifests } from "./scenario.js";
 export { readManifestVersions } from "./upgrade.js";

@@ -11,7 +11,7 @@ export { type Command, commandsOf } from "./commands.js";
 export { quotableOf, urlOf, withoutPassword } from "./database-url.js";
 export { defaultCommandIn, defaultLineOf, START_FILES } from "./default-lines.js";
 export type { Entries, Entry } from "./entries.js";
-export { foldersAbove } from "./folders.js";
+export { foldersAbove, textAt } from "./folders.js";
 export { hostOf } from "./lines.js";
 export { absentKinds, namedDatabases, neededDatabases, portOfKind, variablesOf } from "./needs.js";
 export { migrates, runsDatabase } from "./release.js";

@@ -1,7 +1,7 @@
 /** Reads a Compose file or a Dockerfile as a Procfile, for a machine that has the project's dependencies but not its images. */
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
-import { failedIn, type Path, readText, Secrets } from "../../sim/scenario/index.js";
+import { failedIn, type Path, Secrets } from "../../sim/scenario/index.js";
 import {
   ComposeFile,
   type ComposeOptions,
@@ -19,6 +19,7 @@ import {
   type ProcfileOptions,
   readCheckouts,
   startsOnlyPages,
+  textAt,
 } from "../procfile/index.js";
 import { databaseOf, initCommandOf, initScriptsOf, kindOfImage } from "./container-databases.js";
 import { type Container, entryOf } from "./container-entry.js";
@@ -48,11 +49,6 @@ class LenientFile extends ComposeFile {
   }
 
   override untested(): void {}
-}
-
-function textAt(path: string): string {
-  const text = readText(path);
-  return text.ok ? text.value : "";
 }
 
 function stageOf(file: ComposeFile, build: unknown): Stage & { readonly context: string } {

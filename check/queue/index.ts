@@ -13,7 +13,6 @@
  * its own options give the same images and settings, so mounts never come from the queue. If no worker takes such seeds for 20 s,
  * the check runs them itself. The first run and the trials depend on each other, so they stay with the check.
  */
-export { type CampaignSpec, QueueCampaign } from "./campaign.js";
 export { Crew } from "./crew.js";
 export { QueueDatabase } from "./database.js";
 export { OverflowRunner } from "./overflow.js";

@@ -30,7 +30,7 @@ export { RunNotes } from "./run-notes.js";
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";
 export { testText } from "./test-file.js";
-export { testedLines, uncaughtLines } from "./tested.js";
+export { uncaughtLines } from "./tested.js";
 export { saveTrace } from "./trace-files.js";
 export { trialRunLines } from "./trials.js";
 export { troubleshootingOf } from "./troubleshooting.js";

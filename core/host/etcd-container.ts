@@ -5,9 +5,9 @@
 
 import { type Micros, SECOND } from "../kernel/index.js";
 import { type DockerCommand, type EngineCommand, parseEngine } from "../models/container/index.js";
+import { baseName } from "../text/words/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { containedEtcd } from "./etcd-image.js";
-import { baseName } from "./services.js";
 import type { Daemon, EtcdContainer, HostState } from "./state.js";
 
 /** Between the pids of systemd and those of a shell's children. */

@@ -1,8 +1,9 @@
 import type { NodeIndex } from "../kernel/index.js";
 import type { ContainerSetup, DockerRun } from "../models/container/index.js";
+import { baseName } from "../text/words/index.js";
 import { fileOf, readConfigFile } from "./etcd-config-file.js";
 import { withFlags } from "./etcdsettings.js";
-import { baseName, serviceOfCommand, serviceOfContainer } from "./services.js";
+import { serviceOfCommand, serviceOfContainer } from "./services.js";
 import type { ContainedEtcd, HostConfig, HostState } from "./state.js";
 
 type Environment = Readonly<Record<string, string>>;

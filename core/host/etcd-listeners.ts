@@ -1,10 +1,10 @@
 /** What an etcd process serves: its peers at the URL that it advertises, and the v2 API. */
 import type { ClientReply, ClientRequest } from "../models/etcd/index.js";
+import { baseName } from "../text/words/index.js";
 import type { HostStep } from "./context.js";
 import { isOn } from "./etcdsettings.js";
 import { familyOf } from "./family.js";
 import type { Packet } from "./packet.js";
-import { baseName } from "./services.js";
 import type { Daemon, EtcdProcess, HostState } from "./state.js";
 
 type Environment = EtcdProcess["environment"];

@@ -189,6 +189,6 @@ function reply(step: HostStep, owner: EtcdOwner, id: number, answer: EtcdReply):
 }
 
 /** Whether this is the reply to a v2 request. Local clients make no other requests. */
-function isEtcdReply(reply: ClientReply): reply is EtcdReply {
+export function isEtcdReply(reply: ClientReply): reply is EtcdReply {
   return "node" in reply || "errorCode" in reply || "unreachable" in reply;
 }

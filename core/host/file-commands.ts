@@ -1,7 +1,7 @@
 import { isVolatile, UNKNOWN_CONTENTS } from "../models/ignition/index.js";
 import { parseScript } from "../models/shell/index.js";
+import { baseName } from "../text/words/index.js";
 import type { HostStep } from "./context.js";
-import { baseName } from "./services.js";
 import type { HostState } from "./state.js";
 
 /** A path and its new text. Null removes the file. */

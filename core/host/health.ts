@@ -1,4 +1,5 @@
 import type { NodeIndex } from "../kernel/index.js";
+import { quorumOf } from "../rules/policy/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { nodeOfPeer } from "./etcd-peers.js";
 import { packetBytes } from "./packet.js";
@@ -67,8 +68,6 @@ export function concludeProbe(step: HostStep): void {
   const ok = probe.healthy.length >= quorumOf(probe.voters);
   step.inbox.push({ to: "locksmith", stimulus: { kind: "quorum-checked", ok } });
 }
-
-const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
 /** Time that a probe waits for replies, in µs. */
 const PROBE_TIMEOUT = 1_000_000;

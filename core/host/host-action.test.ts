@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { EmergencyAction } from "../models/systemd/index.js";
+import type { EmergencyAction } from "../models/systemd/config/emergency.js";
 import { etcdConfig, hostConfigOf, initialCluster, TestCluster } from "./testing/cluster.js";
 
 /** A host with an etcd and a service that has this done to the host when it fails. */

@@ -38,7 +38,7 @@ export {
 export { peerPacket, refusesPeer } from "./etcd-listeners.js";
 export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcd-peers.js";
 export { etcdUnitOf } from "./etcd-setup.js";
-export { callOfTimer } from "./etcdlink.js";
+export { callOfTimer, isEtcdReply } from "./etcdlink.js";
 export type {
   EtcdChange,
   HostEffect,
@@ -50,7 +50,7 @@ export type {
 } from "./events.js";
 export { FAMILIES, type Family, isAgentless, slotRulesOf } from "./family.js";
 export { FOLDER_MARK, isFileCommand } from "./file-commands.js";
-export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
+export { completeStep, hostMachineWith, stepFully } from "./host.js";
 export { MemberOutput } from "./member-output.js";
 export type { Surroundings } from "./member-status.js";
 export type { BootSetup, PackageUpdates } from "./package-state.js";

@@ -1,4 +1,5 @@
 import type { ExecProcess, KillProcess } from "../models/systemd/index.js";
+import { baseName } from "../text/words/index.js";
 import { beginRestore, signalCheckpoint } from "./checkpoints.js";
 import { CONTAINER_UNITS } from "./container-units.js";
 import { type DaemonKind, type HostStep, reap } from "./context.js";
@@ -14,7 +15,6 @@ import {
   usesRealContainer,
 } from "./programs.js";
 import { containedIn, endContained } from "./real-containers.js";
-import { baseName } from "./services.js";
 import { noteProcess } from "./stand-ins.js";
 import type { Daemon, HostState } from "./state.js";
 import { isStockProgram } from "./stock-units.js";

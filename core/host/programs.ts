@@ -8,6 +8,7 @@ import type {
   SystemdEffect,
   SystemdFact,
 } from "../models/systemd/index.js";
+import { baseName } from "../text/words/index.js";
 import type { Program, Programs, SystemctlRun } from "./container-state.js";
 import { armTimer, type HostStep } from "./context.js";
 import {
@@ -82,7 +83,7 @@ function startForAnyHost(
   argv: readonly string[],
 ): boolean | null {
   const [path = "", ...args] = argv;
-  const program = programName(path);
+  const program = baseName(path);
   if (isSystemctl(program)) {
     const command = systemctlCommand(program, args);
     if (command === null) return notModelled(step, process, [program, ...args].join(" "));
@@ -166,7 +167,7 @@ function engineLinesOf(
 
 function runsSystemctl(instruction: Instruction): boolean {
   if (instruction.op !== "run") return false;
-  return isSystemctl(programName(instruction.argv.find((word) => word !== "exec") ?? ""));
+  return isSystemctl(baseName(instruction.argv.find((word) => word !== "exec") ?? ""));
 }
 
 /** Reports a use of systemctl that does nothing, once for each unit. */
@@ -190,12 +191,12 @@ function start(step: HostStep, process: Process, argv: readonly string[]): boole
     return true;
   }
   const [path = "", ...args] = argv;
-  const isSleepOfScript = process.parent !== null && programName(path) === "sleep";
+  const isSleepOfScript = process.parent !== null && baseName(path) === "sleep";
   if (step.host.containers === undefined && !isSleepOfScript) return false;
   const { pid, unit, ends } = process;
   const command = { pid, unit, args, ...(ends === undefined ? {} : { ends }) };
   const run = (does: Program["does"]) => add(step, process, does);
-  switch (programName(path)) {
+  switch (baseName(path)) {
     case "sleep": {
       run({ kind: "sleep" });
       const delay = sleepTime(args);
@@ -228,16 +229,12 @@ function start(step: HostStep, process: Process, argv: readonly string[]): boole
   }
 }
 
-function programName(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
-}
-
 /** Returns the script of `sh -c SCRIPT`, `sh FILE`, or a file that begins with `#!/bin/sh`; null for other commands. */
 export function sourceOf(
   { files }: Pick<HostState, "files">,
   [path = "", ...args]: readonly string[],
 ): { readonly text: string; readonly isInline: boolean } | null {
-  const isShell = /^(?:ba)?sh$/.test(programName(path));
+  const isShell = /^(?:ba)?sh$/.test(baseName(path));
   const flags = isShell && /^-[eluxc]+$/.test(args[0] ?? "") ? (args[0] ?? "") : "";
   const operand = isShell ? args[flags === "" ? 0 : 1] : path;
   const isInline = flags.endsWith("c");
@@ -258,7 +255,7 @@ function isKnown(instruction: { readonly op: string; readonly argv?: readonly st
   const [first = "", ...args] = instruction.argv;
   if (first === "exec") return isKnown({ op: "run", argv: args });
   if (BUILTINS.has(first)) return true;
-  switch (programName(first)) {
+  switch (baseName(first)) {
     case "sleep":
     case "rkt":
       return true;

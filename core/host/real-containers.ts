@@ -17,11 +17,11 @@ import {
   shortImageName,
 } from "../models/container/index.js";
 import { UNKNOWN_CONTENTS } from "../models/ignition/index.js";
+import { baseName } from "../text/words/index.js";
 import type { Program } from "./container-state.js";
 import type { HostStep } from "./context.js";
 import { fileOf } from "./etcd-config-file.js";
 import { programCommandOf, startProgram, USER_PROGRAM } from "./program-command.js";
-import { baseName } from "./services.js";
 import type { Daemon, HostState } from "./state.js";
 
 /** Above the pids of a shell's children. */

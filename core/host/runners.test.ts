@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
-import { createHost, type HostStimulus, hostMachine } from "./index.js";
+import { hostMachine } from "./host.js";
+import { createHost, type HostStimulus } from "./index.js";
 import { etcdConfig, hostConfigOf, initialCluster, TestCluster } from "./testing/cluster.js";
 
 const CLOUD_CONFIG = etcdConfig(

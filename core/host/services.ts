@@ -1,4 +1,5 @@
 import { parseDocker, parseRkt } from "../models/container/index.js";
+import { baseName } from "../text/words/index.js";
 
 /** What a service is to its cluster. No verdict holds without these, whereas a web server may well do nothing. */
 export type ServiceRole = "etcd" | "kubernetes" | "updater" | "lock-server";
@@ -90,9 +91,6 @@ const QUERIES: ReadonlySet<string> = new Set(["--version", "--help", "--check"])
 
 /** Programs that run the rest of their command line. */
 const PREFIXES = /^(?:exec|env|sudo|nice|ionice|nohup|then|do|else)$/;
-
-/** Returns the last part of a path. */
-export const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Returns the service of a unit of which only the name is known. */
 export function serviceOfUnit(name: string): Service | undefined {

@@ -1,9 +1,9 @@
 import { nameMatches } from "../kernel/index.js";
 import type { ExecProcess } from "../models/systemd/index.js";
+import { baseName } from "../text/words/index.js";
 import type { HostStep } from "./context.js";
 import { sourceOf } from "./programs.js";
 import {
-  baseName,
   type Service,
   type StandIn,
   serviceOfCommand,

@@ -1,8 +1,9 @@
 import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../models/ignition/index.js";
 import { BASE_UNITS } from "../models/systemd/index.js";
+import { baseName } from "../text/words/index.js";
 import { CONTAINER_UNITS } from "./container-units.js";
 import type { Family } from "./family.js";
-import { baseName, serviceOfUnit } from "./services.js";
+import { serviceOfUnit } from "./services.js";
 import { STOCK_NAMES, stockUnit } from "./stock-units.js";
 import { systemctlCommand } from "./systemctl-command.js";
 import { vendorUnits } from "./vendor.js";

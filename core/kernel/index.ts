@@ -49,6 +49,7 @@ export {
   hashText,
   hashWord,
 } from "./hash.js";
+export { parseJson } from "./json.js";
 export {
   isTornLine,
   LOG_VERSION,
@@ -63,6 +64,7 @@ export {
   sumOfLine,
 } from "./log.js";
 export type { Machine, Out, Outcome, Sink } from "./machine.js";
+export { ascending, countWhile } from "./order.js";
 export { interned, remembered } from "./remembered.js";
 export { stepImmutable, stepInPlace } from "./run.js";
 export { sha1Hex } from "./sha1.js";
@@ -88,5 +90,4 @@ export {
   VERDICT_WORDS,
   type Verdict,
   verdictOfProperty,
-  worstVerdict,
 } from "./verdict.js";

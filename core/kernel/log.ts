@@ -1,4 +1,5 @@
 import { createHash, type Hash, hashHex, hashText } from "./hash.js";
+import { parseJson } from "./json.js";
 import type { Micros } from "./units.js";
 
 /**
@@ -196,7 +197,7 @@ export class LogDecoder {
     if (version !== null) return refuse(0, "version", `format version ${version}`);
     const sealed = unseal("", line);
     if (sealed === null) return refuse(0, "checksum", "does not match its checksum");
-    const parsed = parseObject(sealed.json);
+    const parsed = parseJson(sealed.json);
     if (!isHeader(parsed)) return refuse(0, "form", "is not a valid header");
     this.#lines = 1;
     this.#sum = sealed.sum;
@@ -209,7 +210,7 @@ export class LogDecoder {
   #next(line: string): DecodedLine {
     const sealed = unseal(this.#sum, line);
     if (sealed === null) return refuse(this.#lines, "checksum", "does not match its checksum");
-    const record = parseObject(sealed.json);
+    const record = parseJson(sealed.json);
     if (!isRecord(record)) return refuse(this.#lines, "form", "is not a valid record");
     return this.#record(record, sealed.sum);
   }
@@ -276,14 +277,6 @@ function unseal(previous: string, line: string): { json: string; sum: string } |
   if (chain(previous, body) !== sum) return null;
   if (check !== "" && chain(sum, extra) !== check) return null;
   return { json: `${body}${extra}}`, sum };
-}
-
-function parseObject(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return null;
-  }
 }
 
 const TYPES: ReadonlySet<unknown> = new Set<RecordType>([

@@ -166,10 +166,6 @@ export class Draft {
     this.touchedUnits.push(unit.name);
   }
 
-  get unitNames(): Iterable<string> {
-    return this.#units.keys();
-  }
-
   #ownHosts(): void {
     if (this.#hostsOwned) return;
     this.#hosts = [...this.#hosts];

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import { Draft } from "./draft.js";
+import type { Draft } from "./draft.js";
 import {
   describeFault,
   type FactFields,
@@ -27,16 +27,8 @@ import {
   unitScheduled,
   unitUnscheduled,
 } from "./fold-units.js";
-import type { HostNames } from "./host-names.js";
 import { factOfRecording } from "./observed.js";
 import type { ClusterView } from "./view.js";
-
-/** Returns the view after one more record. The given view doesn't change. */
-export function foldRecord(view: ClusterView, record: FoldRecord, names: HostNames): ClusterView {
-  const draft = new Draft(view, names);
-  applyRecord(draft, view.index + 1, record);
-  return draft.freeze();
-}
 
 /**
  * Applies a record to a draft. Never throws, so that logs of other versions can be shown as far as

@@ -1,3 +1,4 @@
+import { parseJson } from "../kernel/index.js";
 import { GONE, isAgentExit, UNREACHABLE } from "./facts/index.js";
 import { type Fields, fieldsOf, textOf } from "./fields.js";
 import type { FoldRecord } from "./fold-record.js";
@@ -35,19 +36,19 @@ function factOfKey(record: FoldRecord, names: HostNames): FoldRecord | null {
   const fact = (kind: string, data: Fields, host = ""): FoldRecord => {
     return { ...record, type: "fact", kind, host, data };
   };
-  if (key === LOCK && isPut) return fact("lock.semaphore", parsed(value));
+  if (key === LOCK && isPut) return fact("lock.semaphore", fieldsOf(parseJson(value)));
   if (!key.startsWith(FLEET)) return null;
   const [folder = "", name = "", last = ""] = key.slice(FLEET.length).split("/");
   switch (`${folder} ${folder === "job" || folder === "machines" ? last : ""}`.trim()) {
     case "machines object": {
       if (names.hasStatus(name)) return null;
-      const host = nameOf(parsed(value === "" ? before : value), name);
+      const host = nameOf(fieldsOf(parseJson(value === "" ? before : value)), name);
       names.learn(name, host);
       if (value === "") return fact("host.down", { reason: GONE }, host);
       return before === "" ? fact("host.up", { version: "" }, host) : null;
     }
     case "states": {
-      const state = parsed(value);
+      const state = fieldsOf(parseJson(value));
       const [active, sub] = [textOf(state, "activeState"), textOf(state, "subState")];
       const data = { unit: name, active: active || "inactive", sub: sub || "dead" };
       const how = fields.expired === true ? { expired: true } : {};
@@ -65,7 +66,7 @@ function factOfKey(record: FoldRecord, names: HostNames): FoldRecord | null {
     }
     case "lease":
       return name === "engine-leader" && isPut
-        ? fact("fleet.engine-leader", { machine: textOf(parsed(value), "MachineID") })
+        ? fact("fleet.engine-leader", { machine: textOf(fieldsOf(parseJson(value)), "MachineID") })
         : null;
     default:
       return null;
@@ -82,12 +83,4 @@ const ACTIONS: Readonly<Record<string, string>> = {
 /** A machine by its name, address or ID. */
 function nameOf(machine: Fields, id: string): string {
   return textOf(machine, "Hostname") || textOf(machine, "PublicIP") || id.slice(0, 8);
-}
-
-function parsed(value: string): Fields {
-  try {
-    return fieldsOf(JSON.parse(value));
-  } catch {
-    return {};
-  }
 }

@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { type DaemonRequest, refuseUnknownOptions } from "../../check/cluster/index.js";
+import type { DaemonRequest } from "../../check/cluster/index.js";
+import { refuseUnknownOptions } from "../../check/cluster/index.js";
 import { groupOfDaemon } from "../../sim/scenario/index.js";
 
 /** Limits of {@link daemonRequests}. */

@@ -1,3 +1,17 @@
+import {
+  availableUpdates,
+  isReady,
+  removeUpdate,
+  setMaxVersion,
+} from "../../core/models/update/bottlerocket/testing/commands.js";
+import {
+  formatInstant,
+  parseInstant,
+} from "../../core/models/update/bottlerocket/testing/instant-text.js";
+import {
+  formatManifest,
+  parseManifest,
+} from "../../core/models/update/bottlerocket/testing/manifest-text.js";
 import { bottlerocket } from "../../core/models/update/index.js";
 import type { Suite } from "./suite.js";
 import { forEachRow } from "./witness.js";
@@ -38,7 +52,7 @@ const IMAGE = { variant: "v", arch: "x86_64", version: "1.0.0" };
 const FAILED = { error: true };
 
 function at(text: string): number {
-  const instant = bottlerocket.parseInstant(text);
+  const instant = parseInstant(text);
   if (instant === null) throw new Error(`not a time: ${text}`);
   return bottlerocket.microsOf(instant);
 }
@@ -49,11 +63,11 @@ function wholeMs(micros: number): number {
 }
 
 function timeOfMs(ms: number): string {
-  return bottlerocket.formatInstant(bottlerocket.instantOf(ms * 1_000));
+  return formatInstant(bottlerocket.instantOf(ms * 1_000));
 }
 
 function manifestOf(value: unknown): Manifest {
-  const read = bottlerocket.parseManifest(JSON.stringify(value));
+  const read = parseManifest(JSON.stringify(value));
   if (!read.ok) throw new Error(read.error);
   return read.manifest;
 }
@@ -64,7 +78,7 @@ function wavesOf(waves: Times): readonly bottlerocket.WaveStart[] {
 }
 
 function written(manifest: Manifest): { readonly updates: readonly { readonly waves: Times }[] } {
-  return JSON.parse(bottlerocket.formatManifest(manifest));
+  return JSON.parse(formatManifest(manifest));
 }
 
 interface ReadyCase {
@@ -81,14 +95,14 @@ function readyCase(row: ReadyCase) {
   const from = bottlerocket.readyFrom(waves, row.seed);
   const wave = Object.entries(bottlerocket.waveOf(waves, row.seed) ?? {}).map(([key, value]) => [
     key,
-    typeof value === "object" ? bottlerocket.formatInstant(value) : value,
+    typeof value === "object" ? formatInstant(value) : value,
   ]);
   return {
     expected: [row.wave, row.readyFrom, row.checks],
     actual: [
       wave.length === 0 ? null : Object.fromEntries(wave),
       from === null ? null : timeOfMs(wholeMs(from)),
-      row.checks.map(([time]) => [time, bottlerocket.isReady(waves, row.seed, at(time))]),
+      row.checks.map(([time]) => [time, isReady(waves, row.seed, at(time))]),
     ],
   };
 }
@@ -154,8 +168,8 @@ function chooseCase(row: ChooseCase) {
   return {
     expected: [row.ready, row.available, row.error === undefined ? row.chosen : FAILED],
     actual: [
-      manifest.updates.map(({ waves }) => bottlerocket.isReady(waves, host.seed, now)),
-      bottlerocket.availableUpdates(manifest, host, now).map(({ version }) => version),
+      manifest.updates.map(({ waves }) => isReady(waves, host.seed, now)),
+      availableUpdates(manifest, host, now).map(({ version }) => version),
       refused ? FAILED : chosen,
     ],
   };
@@ -184,7 +198,7 @@ interface ParseCase {
 }
 
 function parseCase(row: ParseCase) {
-  const result = bottlerocket.parseManifest(row.text);
+  const result = parseManifest(row.text);
   return {
     expected: row.manifest ?? FAILED,
     actual: result.ok ? written(result.manifest) : FAILED,
@@ -216,9 +230,9 @@ function perform(manifest: Manifest, command: Command): Manifest {
     case "add-update":
       return bottlerocket.addUpdate(manifest, { ...command, images: IMAGES });
     case "remove-update":
-      return bottlerocket.removeUpdate(manifest, command);
+      return removeUpdate(manifest, command);
     case "set-max-version":
-      return bottlerocket.setMaxVersion(manifest, command.maxVersion);
+      return setMaxVersion(manifest, command.maxVersion);
     default:
       return command satisfies never;
   }

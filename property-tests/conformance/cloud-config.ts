@@ -1,11 +1,11 @@
+import type { Variable } from "../../core/models/cloudconfig/index.js";
 import {
   checkUpdate,
-  formatEntry,
   parseCloudConfig,
   substitute,
-  type Variable,
   validateCloudConfig,
 } from "../../core/models/cloudconfig/index.js";
+import { formatEntry } from "../../core/models/cloudconfig/testing/format-entry.js";
 import type { Report, Suite } from "./suite.js";
 import { witnessFile } from "./witness.js";
 

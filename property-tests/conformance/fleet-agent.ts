@@ -1,9 +1,9 @@
+import type { MachineState } from "../../core/models/fleet/index.js";
 import {
   ableToRun,
   agentTasks,
   type CurrentUnit,
   desiredUnits,
-  type MachineState,
 } from "../../core/models/fleet/index.js";
 import { asSet, compareRows, namedUnit, unitFile, type WitnessUnit } from "./fleet-witness.js";
 import type { Suite } from "./suite.js";

@@ -1,10 +1,10 @@
+import type { MachineState } from "../../core/models/fleet/index.js";
 import {
   type ClusterState,
   type EngineTask,
   FLEET_FIXES,
   IncrementalEngine,
   listedOrder,
-  type MachineState,
   reconcilePass,
 } from "../../core/models/fleet/index.js";
 import {

@@ -1,7 +1,6 @@
 import {
   parseUnit,
   parseUnitBytes,
-  parseUnitHash,
   recognizedUnitType,
   requirements,
   type UnitFile,
@@ -13,6 +12,7 @@ import {
   validateUnitName,
   withServiceSuffix,
 } from "../../core/models/fleet/index.js";
+import { parseUnitHash } from "../../core/models/fleet/testing/unit-hash.js";
 import { type ByteText, fromBytes, toBytes } from "../../core/text/go/index.js";
 import { asSet, compareRows } from "./fleet-witness.js";
 import type { Suite } from "./suite.js";

@@ -2,12 +2,9 @@ import type { EtcdReply, V2Request } from "../../core/models/etcd/index.js";
 import {
   changeFor,
   createSemaphoreRequest,
-  durationToStartNs,
   getSemaphoreRequest,
   HOLDER_DOES_NOT_EXIST,
   HOLDER_EXISTS,
-  nextPeriod,
-  type Period,
   parseWindow,
   previousPeriod,
   readSemaphore,
@@ -15,8 +12,9 @@ import {
   semaphoreKey,
   setMax,
   setSemaphoreRequest,
-  type Zone,
 } from "../../core/models/update/index.js";
+import type { Zone } from "../../core/rules/policy/index.js";
+import { durationToStartNs, nextPeriod, type Period } from "../../core/rules/policy/index.js";
 import type { Suite } from "./suite.js";
 import { zoneNamed } from "./time-zone.js";
 import { forEachRow } from "./witness.js";

@@ -1,10 +1,10 @@
+import type { RaftId } from "../../core/models/raft/index.js";
 import {
   INFINITE_INDEX,
   jointCommitted,
   jointVote,
   majorityCommitted,
   majorityVote,
-  type RaftId,
   type VoteResult,
 } from "../../core/models/raft/index.js";
 import { asExpected, type Directive, parseScript } from "./raft/datadriven.js";

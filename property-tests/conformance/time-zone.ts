@@ -1,4 +1,5 @@
-import type { Zone, ZoneTable } from "../../core/models/update/index.js";
+import type { ZoneTable } from "../../core/models/update/index.js";
+import type { Zone } from "../../core/rules/policy/index.js";
 
 const zones = new Map<string, Zone>();
 

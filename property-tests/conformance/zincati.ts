@@ -1,4 +1,5 @@
 import { fcosGraph, zincati } from "../../core/models/update/index.js";
+import { describeNextWindow } from "../../core/models/update/zincati/testing/next-window.js";
 import type { Suite } from "./suite.js";
 import { zoneTable } from "./time-zone.js";
 import { forEachRow, type RowRun } from "./witness.js";
@@ -104,7 +105,7 @@ function windowsCase(row: WindowsCase): { expected: unknown; actual: unknown } {
     probe && {
       allowed: zincati.isOpen(schedule, at),
       at: probe.at,
-      next: zincati.describeNextWindow(schedule, at),
+      next: describeNextWindow(schedule, at),
     },
   ];
   return { expected, actual };

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { readSnapshotFile, writeSnapshotFile } from "../../adapters/clients/etcd/index.js";
+import { writeSnapshotFile } from "../../adapters/clients/etcd/index.js";
+import { readSnapshotFile } from "../../adapters/clients/etcd/testing/read-snapshot.js";
 import {
   bucketsOf,
   type ClientRequest,
-  contentOf,
   type StoreImage,
   type V3Result,
 } from "../../core/models/etcd/index.js";
@@ -17,6 +17,7 @@ import {
   startCluster,
   type TestCluster,
 } from "../../core/models/etcd/testing/cluster.js";
+import { contentOf } from "../../core/models/etcd/testing/read-backend.js";
 import { hasProgram } from "../lab/index.js";
 import { EtcdServer } from "../live/etcd-server.js";
 import { whyNot } from "../live/needs.js";

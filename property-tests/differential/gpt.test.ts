@@ -5,13 +5,8 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
-import {
-  addFlags,
-  applySlotFlags,
-  installedSlots,
-  prioritize,
-  type SlotFlags,
-} from "../../core/models/update/index.js";
+import { applySlotFlags, installedSlots, prioritize } from "../../core/models/update/index.js";
+import { addFlags, type SlotFlags } from "../../core/models/update/slots.js";
 import {
   decodeSlotFlags,
   encodeSlotFlags,

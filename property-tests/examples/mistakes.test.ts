@@ -2,7 +2,8 @@ import { assert, expect, test, vi } from "vitest";
 import { cluster } from "../../check/index.js";
 import { runCheck } from "../../check/search/index.js";
 import { loadPlugins } from "../../sim/index.js";
-import { propertiesOf, runWatched, THIS_THREAD } from "../../sim/runs/index.js";
+import { runWatched, THIS_THREAD } from "../../sim/runs/index.js";
+import { propertiesOf } from "../../sim/runs/properties/property.js";
 
 vi.mock("orrery", () => import("../../check/index.js"));
 

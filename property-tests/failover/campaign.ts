@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readServiceState } from "../../adapters/update-service/index.js";
+import { readServiceState } from "../../adapters/update-service/testing/read-state.js";
 import { createGenerator, nextBelow } from "../../core/kernel/index.js";
 import { PostgresServer } from "../live/postgres-server.js";
 import { Load } from "./load.js";

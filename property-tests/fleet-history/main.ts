@@ -1,7 +1,8 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { runCampaign } from "../../check/search/testing/campaign.js";
-import { type FleetProfile, loadScenario, type Scenario } from "../../sim/scenario/index.js";
+import type { FleetProfile } from "../../sim/scenario/index.js";
+import { loadScenario, type Scenario } from "../../sim/scenario/index.js";
 import { integer, runCommand } from "../command-line.js";
 
 const FOLDER = "scenarios/fleet/history";

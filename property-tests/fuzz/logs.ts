@@ -1,5 +1,6 @@
-import { importTexts, redacted } from "../../adapters/explain/import/index.js";
+import { redacted } from "../../adapters/explain/import/index.js";
 import { FORMS, WRITTEN } from "../../adapters/explain/import/testing/forms.js";
+import { importTexts } from "../../adapters/explain/import/testing/import-texts.js";
 import { LogEncoder } from "../../core/kernel/index.js";
 import { fieldsOf, numberOf } from "../../core/view/index.js";
 import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";

@@ -1,4 +1,5 @@
-import { DIAGNOSTIC_CODES, type Diagnostic } from "../../core/kernel/index.js";
+import type { Diagnostic } from "../../core/kernel/index.js";
+import { DIAGNOSTIC_CODES } from "../../core/kernel/index.js";
 
 /** A target broke one of its guarantees. */
 export class BrokenPromise extends Error {}

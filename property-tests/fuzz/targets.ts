@@ -13,7 +13,6 @@ import {
   isGlobalUnit,
   parseUnit,
   parseUnitBytes,
-  parseUnitHash,
   requirements,
   type UnitFile,
   unitText,
@@ -21,13 +20,14 @@ import {
   validateOptions,
   validateUnitName,
 } from "../../core/models/fleet/index.js";
+import { parseUnitHash } from "../../core/models/fleet/testing/unit-hash.js";
+import type { UnitName } from "../../core/models/systemd/index.js";
 import {
   DEPENDENCIES,
   diagnoseUnit,
   parseUnitFile,
   parseUnitName,
   readConfig,
-  type UnitName,
 } from "../../core/models/systemd/index.js";
 import { parseScenario } from "../../sim/index.js";
 import { lintText } from "../../sim/lint/index.js";

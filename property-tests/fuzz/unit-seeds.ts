@@ -1,4 +1,5 @@
-import { directivesOf, type ValueKind } from "../../core/models/systemd/index.js";
+import type { ValueKind } from "../../core/models/systemd/index.js";
+import { directivesOf } from "../../core/models/systemd/index.js";
 
 const SECTIONS = ["Unit", "Service", "Socket", "Timer", "Path", "Mount", "Install"];
 

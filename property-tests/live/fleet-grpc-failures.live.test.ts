@@ -5,13 +5,12 @@ import { SECOND } from "../../core/kernel/index.js";
 import type { V2Request } from "../../core/models/etcd/index.js";
 import type { RpcRequest } from "../../core/models/fleet/index.js";
 import {
-  createUnit,
-  deleteMachine,
   parseUnit,
   schedule,
   unitFromOptions,
   writeMachine,
 } from "../../core/models/fleet/index.js";
+import { createUnit, deleteMachine } from "../../core/models/fleet/registry/index.js";
 import { PREFIX } from "../../core/models/fleet/testing/registry.js";
 import { EtcdProxy, type Fate, type Fates } from "./etcd-proxy.js";
 import { EtcdServer } from "./etcd-server.js";

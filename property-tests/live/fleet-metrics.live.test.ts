@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   type ClusterState,
-  countJobs,
   type EngineJob,
   type EngineTask,
   listedOrder,
@@ -17,6 +16,7 @@ import {
   noCounts,
   passFailures,
 } from "../../core/models/fleet/process/metrics.js";
+import { countJobs } from "../../core/models/fleet/schedule/engine.js";
 import { PREFIX } from "../../core/models/fleet/testing/registry.js";
 import { EtcdServer } from "./etcd-server.js";
 import { RealApi } from "./fleet-api.js";

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../adapters/clients/etcd/index.js";
+import { EtcdV2Client, EtcdV3Client } from "../../adapters/clients/etcd/index.js";
+import { EtcdGrpcClient } from "../../adapters/clients/etcd/testing/grpc-client.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";
@@ -16,18 +17,21 @@ import { Orrery, readLog, rederiveFile, until } from "./program.js";
 const reason = whyNot("etcd");
 let etcd: EtcdServer;
 let client: EtcdV3Client;
+let writer: EtcdGrpcClient;
 let folder: string;
 
 beforeAll(async () => {
   if (reason !== null) return;
   etcd = await EtcdServer.create();
   client = new EtcdV3Client({ endpoints: [etcd.url] });
+  writer = new EtcdGrpcClient(new URL(etcd.url).host);
   folder = mkdtempSync(join(tmpdir(), "orrery-observe-"));
 });
 
 afterAll(async () => {
   if (reason !== null) return;
   client.close();
+  writer.close();
   await etcd.remove();
   rmSync(folder, { recursive: true, force: true });
 });
@@ -37,18 +41,13 @@ type Change = readonly [number, string, string | null];
 
 /** Sends one put or delete. Repeats it if its outcome is unknown. */
 async function change(key: string, value: string | null): Promise<Change> {
-  const bytes = Buffer.from(key);
   for (;;) {
-    try {
-      const done =
-        value === null
-          ? await client.deleteRange({ key: bytes })
-          : await client.put({ key: bytes, value: Buffer.from(value) });
-      return [Number(done.header.revision), key, value];
-    } catch (error) {
-      if (!isUnreachable(error)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    const done = await writer.call(
+      value === null ? { op: "kv-delete-range", key } : { op: "kv-put", key, value },
+    );
+    if (done.ok) return [done.header.revision, key, value];
+    if ("code" in done && done.code !== "Unavailable") throw new Error(done.message);
+    await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
 
@@ -185,7 +184,7 @@ test.skipIf(reason !== null)(
     await before.end("SIGKILL");
     await change("/gap/goes", null);
     const last = (await change("/gap/new", "2"))[0];
-    await client.compact(String(last));
+    expect((await writer.call({ op: "kv-compact", revision: last })).ok).toBe(true);
     const after = new Orrery(...flags);
     await after.waitForMessage("are missing");
     await until(20, "both changes in the log", () => changesOf(readLog(out).records).length === 4);

@@ -2,7 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { inject } from "vitest";
 import { openLog } from "../../adapters/files/orlog/index.js";
-import { type Rederived, rederive } from "../../adapters/live/index.js";
+import type { Rederived } from "../../adapters/live/index.js";
+import { rederive } from "../../adapters/live/testing/rederive.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { until } from "./until.js";
 
@@ -75,7 +76,7 @@ export function readLog(path: string): { records: LogRecord[]; end: string | und
 export function rederiveFile(path: string): Rederived {
   const opened = openLog(path);
   if (!opened.ok) throw new Error(JSON.stringify(opened.diagnostics));
-  const result = rederive(opened.value.header, opened.value.records());
+  const result = rederive(opened.value.records());
   opened.value.close();
   return result;
 }

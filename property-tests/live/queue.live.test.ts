@@ -5,10 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { cluster } from "../../check/cluster/index.js";
+import { type CampaignSpec, QueueCampaign } from "../../check/queue/campaign.js";
 import {
-  type CampaignSpec,
   OverflowRunner,
-  QueueCampaign,
   QueueDatabase,
   QueueRunner,
   type QueueTask,

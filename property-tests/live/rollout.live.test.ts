@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bootedSlot } from "../../core/operate/status/index.js";
-import type { CaseName } from "../../sim/twin/index.js";
+import type { CaseName } from "../../sim/twin/rehearsal-run.js";
 import { type LabDefect, labDown, labImage, labKill, labOn, labUp } from "../lab/index.js";
 import { whyNot } from "./needs.js";
 import { Orrery, rederiveFile, until } from "./program.js";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { EtcdGrpcClient } from "../../adapters/clients/etcd/index.js";
+import { EtcdGrpcClient } from "../../adapters/clients/etcd/testing/grpc-client.js";
 import { EtcdServer } from "./etcd-server.js";
 import { etcdctlVersion, runScript, type Step, type Target } from "./etcdctl.js";
 import { whyNot } from "./needs.js";

@@ -24,11 +24,7 @@ export class NodeOperator {
     this.#world = world;
     this.#spec = spec;
     this.#generator = generator;
-    this.#state = bottlerocket.updateOperator.create({
-      maxConcurrent: spec.maxConcurrent,
-      ownNode: null,
-      healthGate: false,
-    });
+    this.#state = bottlerocket.updateOperator.create({ maxConcurrent: spec.maxConcurrent });
   }
 
   observe(host: NodeIndex, fact: HostFact): void {

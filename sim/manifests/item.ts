@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import type { Diagnostic, Position } from "../../core/kernel/index.js";
-import { listNames, printable } from "../../core/view/index.js";
+import { isFields, listNames, printable } from "../../core/view/index.js";
 import { nearest, type Path, type WrittenObject } from "../scenario/index.js";
 import { DEFAULTS, type Keys, wordsIn } from "./keys.js";
 
@@ -53,9 +53,6 @@ export class Findings {
   }
 }
 
-const isMap = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 /** Charts write many keys with nothing, `{}` or `false`. */
 const isEmpty = (value: unknown): boolean =>
   typeof value === "object" && value !== null ? Object.values(value).every(isEmpty) : !value;
@@ -92,7 +89,7 @@ export class Item {
   get(...keys: readonly string[]): Item {
     let value = this.value;
     for (const key of keys)
-      value = isMap(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+      value = isFields(value) && Object.hasOwn(value, key) ? value[key] : undefined;
     return new Item(value, [...this.path, ...keys], this.object, this.findings);
   }
 
@@ -121,7 +118,11 @@ export class Item {
   /** It quotes no value, because any may be a secret. */
   #mistake(expected: string, advice = "Correct it."): void {
     const name = this.path.findLast((key) => typeof key === "string") ?? "object";
-    const type = Array.isArray(this.value) ? "list" : isMap(this.value) ? "map" : typeof this.value;
+    const type = Array.isArray(this.value)
+      ? "list"
+      : isFields(this.value)
+        ? "map"
+        : typeof this.value;
     const found = this.isMissing
       ? `no ${name}`
       : `a ${type === "string" ? "text" : type} as ${name}`;
@@ -194,7 +195,7 @@ export class Item {
   }
 
   entries(): [key: string, item: Item][] {
-    if (isMap(this.value)) return Object.keys(this.value).map((key) => [key, this.get(key)]);
+    if (isFields(this.value)) return Object.keys(this.value).map((key) => [key, this.get(key)]);
     if (!this.isMissing && !isEmpty(this.value)) this.#mistake("a map");
     return [];
   }

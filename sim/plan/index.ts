@@ -15,10 +15,6 @@ export { isInPool, settingsOf as controllerOfPolicy } from "./plan-drains.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
 export { PlanRunner } from "./plan-runner.js";
 export type { RolloutRequest } from "./request.js";
-export type {
-  PlannedGroup,
-  PlannedSpan,
-  RolloutPlan,
-} from "./rollout-plan.js";
+export type { RolloutPlan } from "./rollout-plan.js";
 export { ServiceForecaster } from "./service-forecaster.js";
 export { isSureHang } from "./verdict.js";

@@ -130,12 +130,11 @@ export {
 } from "./run.js";
 export { inOrder, type Job } from "./runners/in-order.js";
 export { Pool } from "./runners/pool.js";
-export { execute, type Runner, type RunTask, type Subject, THIS_THREAD } from "./runners/runner.js";
+export { type Runner, type RunTask, type Subject, THIS_THREAD } from "./runners/runner.js";
 export { impurityText } from "./runners/try-daemons.js";
 export { hashOfBeginning, hashOfFacts, hasOwnCode } from "./runners/try-programs.js";
 export {
   evidenceFromThread,
-  factsFromThread,
   verdictFromThread,
   type WholeRun,
   type WholeRunResult,

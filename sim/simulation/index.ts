@@ -48,7 +48,7 @@ export {
   type RunSummary,
   type SimulationOptions,
 } from "./run.js";
-export { CHECKPOINT_INTERVAL, Simulation } from "./simulation.js";
+export { Simulation } from "./simulation.js";
 export { StormWatch } from "./storm.js";
 export { strideOf } from "./stride.js";
 export { importUserModule } from "./user-module.js";

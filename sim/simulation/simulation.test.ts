@@ -3,7 +3,8 @@ import type { LogRecord } from "../../core/kernel/index.js";
 import type { Scenario } from "../scenario/index.js";
 import { type Fault, faultPlan } from "../scenario/index.js";
 import { scenarioOf } from "../scenario/testing.js";
-import { CHECKPOINT_INTERVAL, Simulation } from "./index.js";
+import { Simulation } from "./index.js";
+import { CHECKPOINT_INTERVAL } from "./simulation.js";
 
 const SECOND = 1_000_000;
 

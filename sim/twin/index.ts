@@ -17,7 +17,7 @@ export { type KnownHost, layOut } from "./layout.js";
 export { measureTimes } from "./measured.js";
 export { durationsOfLog, hostsIn } from "./recorded.js";
 export type { Rehearsal } from "./rehearsal.js";
-export { type CaseName, RehearsalModel } from "./rehearsal-run.js";
+export { RehearsalModel } from "./rehearsal-run.js";
 export { type RehearsalOptions, rehearse } from "./rehearse.js";
 export { forLaterStart, rehearsedTimeOf } from "./rehearsed-time.js";
 export { type ScenarioFromOptions, scenarioFrom } from "./scenario-from.js";

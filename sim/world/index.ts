@@ -11,7 +11,6 @@
  * `World` is the interface through which these parts, operators and clients act on a run.
  */
 
-export type { LinkDisturbance } from "../scenario/index.js";
 export { drawSpan } from "../scenario/index.js";
 export { ActivityFeed } from "./activity.js";
 export { Clock } from "./clock.js";
@@ -21,7 +20,7 @@ export { Disks } from "./disks.js";
 export { FaultInjector } from "./faults.js";
 export { hostConfig } from "./hostconfig.js";
 export { linkModels } from "./links.js";
-export { type LinkModel, LOST, Network } from "./network.js";
+export { LOST, Network } from "./network.js";
 export { BANDWIDTH } from "./os-images.js";
 export { ProcessTable } from "./processes.js";
 export { ImageRegistry } from "./registry.js";

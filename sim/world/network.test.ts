@@ -1,7 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createGenerator } from "../../core/kernel/index.js";
-import { type LinkDisturbance, type LinkModel, LOST, Network } from "./index.js";
+import type { LinkDisturbance } from "../scenario/index.js";
+import { LOST, Network } from "./index.js";
+import type { LinkModel } from "./network.js";
 
 const LINK: LinkModel = {
   latencyMin: 1_000,

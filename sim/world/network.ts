@@ -161,11 +161,6 @@ export class Network {
     return chance(this.#generator, ppm);
   }
 
-  /** Whether any link is cut, disturbed or stalled. */
-  get isImpaired(): boolean {
-    return this.isImpairedApartFrom(() => false);
-  }
-
   /** The same, but the cuts to and from `excused` nodes don't count. */
   isImpairedApartFrom(excused: (node: number) => boolean): boolean {
     if (this.#troubles > 0) return true;

@@ -4,6 +4,5 @@
  *     writeFileSync("history.svg", clientsPicture(historyOfRecords(records))); // operations of etcd's clients
  */
 export { clientsPicture } from "./clients.js";
-export { HISTORY_OPERATIONS_MAX, type HistoryPictureOptions, historyPicture } from "./history.js";
 export { registersPicture } from "./registers.js";
 export { element, label, type Svg, text, tooltip } from "./svg.js";

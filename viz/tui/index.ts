@@ -11,7 +11,6 @@ export type { LogTail } from "./log-tail.js";
 export type { NoteBook } from "./note-book.js";
 export {
   openReplay,
-  openReplayWithFiles,
   type ReplayLog,
 } from "./open-replay.js";
 export type { FileGlimpse, Glimpse } from "./opening.js";

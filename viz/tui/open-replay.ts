@@ -28,8 +28,6 @@ export interface ReplayOptions {
   readonly commandLine?: (...words: readonly string[]) => string;
   /** Where to start: `#seq`, `@12.5s` or `50%`. Default: the cause of the worst problem, else the end. */
   readonly start?: string;
-  /** Sequence numbers of earlier bookmarks. */
-  readonly bookmarks?: readonly number[];
   /** What the user should know about the log, such as that it was cut. Shown until the first key. */
   readonly notice?: string;
   /** Keeps notes. Without it, they are lost at the end. */
@@ -45,15 +43,12 @@ export interface ReplayOptions {
   readonly stdout?: NodeJS.WriteStream;
   /** Use colour or not. By default NO_COLOR, FORCE_COLOR and the terminal decide. */
   readonly colour?: boolean;
-}
-
-/** What the user did. */
-export interface ReplayResult {
-  readonly mode: "screen" | "report";
-  /** `seq` of the last selected record; null if there was none. */
-  readonly seq: number | null;
-  /** Sequence numbers of the bookmarks, sorted. */
-  readonly bookmarks: readonly number[];
+  /** The screen that was drawn during the reading. It stays until the first record is chosen. */
+  readonly opening?: Opening | null;
+  /** The files that the log was imported from, or why they cannot be opened. */
+  readonly files?: LogFiles | string;
+  /** Runs a shell on the terminal, in a host at a time of the run. Returns what the screen should say afterwards. */
+  readonly shell?: (host: string, at: Micros) => Promise<string>;
 }
 
 /**
@@ -64,24 +59,7 @@ export interface ReplayResult {
  *
  * @throws errors of drawing, after the terminal was restored
  */
-export function openReplay(log: ReplayLog, options: ReplayOptions = {}): Promise<ReplayResult> {
-  return openReplayWithFiles(log, options);
-}
-
-interface OptionsWithFiles extends ReplayOptions {
-  /** The screen that was drawn during the reading. It stays until the first record is chosen. */
-  readonly opening?: Opening | null;
-  /** The files that the log was imported from, or why they cannot be opened. */
-  readonly files?: LogFiles | string;
-  /** Runs a shell on the terminal, in a host at a time of the run. Returns what the screen should say afterwards. */
-  readonly shell?: (host: string, at: Micros) => Promise<string>;
-}
-
-/** As `openReplay`, and Enter opens the original files. */
-export async function openReplayWithFiles(
-  log: ReplayLog,
-  options: OptionsWithFiles,
-): Promise<ReplayResult> {
+export async function openReplay(log: ReplayLog, options: ReplayOptions): Promise<void> {
   const { files, opening } = options;
   opening?.progress("all");
   const timeline = "timeline" in log ? log.timeline : Timeline.of(log.header, log.records);
@@ -89,10 +67,6 @@ export async function openReplayWithFiles(
   const stdin = options.stdin ?? process.stdin;
   const stdout = options.stdout ?? process.stdout;
   const colour = options.colour ?? wantsColour(stdout);
-  const bookmarks = (options.bookmarks ?? [])
-    .map((seq) => timeline.store.indexOfSeq(seq))
-    .filter((index) => index >= 0)
-    .sort((a, b) => a - b);
   if (!stdin.isTTY || !stdout.isTTY) {
     const { path, commandLine, notes } = options;
     const report = reportOf(timeline, {
@@ -101,12 +75,12 @@ export async function openReplayWithFiles(
       ...(commandLine === undefined ? {} : { commandLine }),
     });
     stdout.write(formatReport(report, { colour, time: clockOf(timeline.header).format }));
-    return { mode: "report", seq: null, bookmarks: options.bookmarks ?? [] };
+    return;
   }
   const hasLines = options.lines ?? wantsLines();
   const show = hasLines ? showLines : await loadScreen();
   const first: UiState = {
-    ...initialUi(bookmarks, options.notes?.read()),
+    ...initialUi(options.notes?.read()),
     ...(files !== undefined && { filesProblem: typeof files === "string" ? files : null }),
     hasShell: options.shell !== undefined,
     trace: traceViewOf(trace, false),
@@ -129,11 +103,6 @@ export async function openReplayWithFiles(
         : { ...back, message: (await options.shell?.(selectedHost(ui, timeline), ui.clock)) ?? "" };
     ui = await show(timeline, next, { ...streams, begin: (player) => follow(player, options) });
   }
-  return {
-    mode: "screen",
-    seq: ui.cursor < 0 ? null : timeline.store.seq(ui.cursor),
-    bookmarks: ui.bookmarks.map((index) => timeline.store.seq(index)),
-  };
 }
 
 /** The search blocks the thread. It runs on the restored terminal, where Ctrl+C is a signal and not a key. */

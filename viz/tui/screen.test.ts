@@ -2,7 +2,7 @@ import { EventEmitter } from "node:events";
 import { cleanup, render } from "ink-testing-library";
 import { createElement } from "react";
 import { afterEach, expect, test } from "vitest";
-import { importTexts } from "../../adapters/explain/import/index.js";
+import { importTexts } from "../../adapters/explain/import/testing/import-texts.js";
 import { Timeline } from "../analysis/timeline/index.js";
 import { PLACED_ROW, withoutColour } from "../testing/ansi.js";
 import { fakeLog } from "../testing/fake-log.js";
@@ -131,8 +131,7 @@ test("ink changes modes of the terminal, and writes nothing else on it", () => {
 
 test("without a terminal the report is printed", async () => {
   const terminal = new Terminal();
-  const result = await openReplay({ timeline }, { stdout: stream(terminal), path: "x.orrery" });
-  expect(result.mode).toBe("report");
+  await openReplay({ timeline }, { stdout: stream(terminal), path: "x.orrery" });
   expect(terminal.written).toContain("one-engine-leader");
   expect(terminal.written).not.toContain("\u001b");
 });

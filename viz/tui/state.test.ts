@@ -10,8 +10,9 @@ import { lineOf, paint, span, textOfLine, toWidth } from "./cells.js";
 import { Matches, parseFilter } from "./filter.js";
 import { allot, COLUMNS_MIN, frame, ROWS_MIN } from "./frame.js";
 import { actionOf, pressesOf } from "./keys.js";
+import { SPEED_MAX, SPEED_MIN } from "./playback.js";
 import { Player } from "./player.js";
-import { type Action, initialUi, SPEED_MAX, SPEED_MIN } from "./state.js";
+import { type Action, initialUi } from "./state.js";
 
 const log = fakeLog({});
 const timeline = Timeline.of(log.header, log.records);

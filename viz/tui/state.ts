@@ -46,7 +46,6 @@ import {
 import { reduceTrace, type TraceAction } from "./trace-view.js";
 import type { Note, Panel, PromptKind, UiState, View } from "./ui-state.js";
 
-export { SPEED_MAX, SPEED_MIN } from "./playback.js";
 export { initialUi, type UiState } from "./ui-state.js";
 
 const PANELS: readonly Panel[] = ["hosts", "units", "events", "details"];

@@ -121,7 +121,7 @@ export interface UiState {
   readonly done: boolean;
 }
 
-export function initialUi(bookmarks: readonly number[] = [], notes: readonly Note[] = []): UiState {
+export function initialUi(notes: readonly Note[] = []): UiState {
   return {
     cursor: -1,
     clock: 0,
@@ -150,7 +150,7 @@ export function initialUi(bookmarks: readonly number[] = [], notes: readonly Not
     leavesFor: null,
     help: false,
     helpScroll: 0,
-    bookmarks,
+    bookmarks: [],
     notes,
     message: "",
     done: false,

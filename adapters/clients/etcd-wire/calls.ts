@@ -27,13 +27,17 @@ export type CallResult<Name extends CallName> = Name extends AuthWrite["op"]
 /** One gRPC method: its path, and the conversion of its request and response between values and messages. */
 export interface Call<Name extends CallName> {
   readonly path: string;
-  writeRequest(request: CallRequest<Name>): Wire;
   /** Throws a `WireRefusal` for a message that etcd refuses and that has no equivalent value. */
   readRequest(message: Wire): CallRequest<Name>;
   /** Returns the response without its header, which all methods share. */
   writeResult(result: CallResult<Name>, header: ResponseHeader): Wire;
+}
+
+/** A method of the services KV and Lease. Its responses are read too, because users' servers claim them. */
+export interface StoreCall<Name extends CallName> extends Call<Name> {
   readResult(message: Wire): CallResult<Name>;
 }
 
 /** The methods of a service by request name. */
 export type Calls<Names extends CallName> = { readonly [Name in Names]: Call<Name> };
+export type StoreCalls<Names extends CallName> = { readonly [Name in Names]: StoreCall<Name> };

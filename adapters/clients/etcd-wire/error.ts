@@ -1,7 +1,7 @@
 import { type GrpcCode, type V3Failure, v3Failure } from "../../../core/models/etcd/index.js";
 
 /** Numbers of the gRPC status codes. */
-const CODES = {
+export const CODES = {
   Unknown: 2,
   InvalidArgument: 3,
   DeadlineExceeded: 4,
@@ -32,24 +32,7 @@ export class WireRefusal extends Error {
   }
 }
 
-/** Number of a gRPC status code. */
-export function codeNumber(code: GrpcCode): number {
-  return CODES[code];
-}
-
 /** Converts an error of a member to a gRPC status. etcd's clients distinguish errors by their text. */
 export function statusOf(failure: V3Failure): { readonly code: number; readonly details: string } {
   return { code: CODES[failure.code], details: failure.message };
-}
-
-/** Converts a gRPC status to an error of a member; null for a code that etcd never returns. */
-export function failureOf(code: number, details: string): V3Failure | null {
-  for (const name of Object.keys(CODES)) {
-    if (isCode(name) && CODES[name] === code) return v3Failure(name, details);
-  }
-  return null;
-}
-
-function isCode(name: string): name is GrpcCode {
-  return Object.hasOwn(CODES, name);
 }

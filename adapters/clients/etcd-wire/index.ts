@@ -3,8 +3,8 @@
  * a command that only reads messages does not load gRPC.
  */
 
-export type { CallName, CallRequest, CallResult } from "./calls.js";
-export { codeNumber, failureOf, statusOf, WireRefusal } from "./error.js";
+export type { CallName, CallRequest } from "./calls.js";
+export { statusOf, WireRefusal } from "./error.js";
 export {
   bytes,
   bytesAt,
@@ -13,24 +13,9 @@ export {
   intAt,
   isWire,
   messageAt,
-  readHeader,
   signedId,
   type Wire,
 } from "./fields.js";
 export { keyValueMessage } from "./kv.js";
-export {
-  readWatchRequest,
-  readWatchResponse,
-  WATCH_PATH,
-  watchRequestMessage,
-  watchResponseMessage,
-} from "./watch.js";
-export {
-  callAt,
-  isCallResult,
-  pathOf,
-  readRequest,
-  readResponse,
-  writeRequest,
-  writeResult,
-} from "./wire.js";
+export { readWatchRequest, readWatchResponse, WATCH_PATH, watchResponseMessage } from "./watch.js";
+export { callAt, isCallResult, readRequest, readResponse, writeResult } from "./wire.js";

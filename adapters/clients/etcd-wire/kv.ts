@@ -9,7 +9,7 @@ import type {
   SortTarget,
   TxnRequest,
 } from "../../../core/models/etcd/index.js";
-import type { Call, CallResult, Calls } from "./calls.js";
+import type { CallResult, StoreCall, StoreCalls } from "./calls.js";
 import { WireRefusal } from "./error.js";
 import {
   bytes,
@@ -25,23 +25,8 @@ import {
   type Wire,
 } from "./fields.js";
 
-const range: Call<"kv-range"> = {
+const range: StoreCall<"kv-range"> = {
   path: "/etcdserverpb.KV/Range",
-  writeRequest: (request) => ({
-    key: bytes(request.key),
-    ...rangeEndMessage(request.rangeEnd),
-    limit: String(request.limit ?? 0),
-    revision: String(request.revision ?? 0),
-    sort_order: (request.sortOrder ?? "none").toUpperCase(),
-    sort_target: (request.sortTarget ?? "key").toUpperCase(),
-    serializable: request.serializable === true,
-    keys_only: request.keysOnly === true,
-    count_only: request.countOnly === true,
-    min_mod_revision: String(request.minModRevision ?? 0),
-    max_mod_revision: String(request.maxModRevision ?? 0),
-    min_create_revision: String(request.minCreateRevision ?? 0),
-    max_create_revision: String(request.maxCreateRevision ?? 0),
-  }),
   readRequest: (message) => readRange(message, false),
   writeResult: (result) => ({
     kvs: result.kvs.map(keyValueMessage),
@@ -55,14 +40,6 @@ const range: Call<"kv-range"> = {
     count: intAt(message, "count"),
   }),
 };
-
-/**
- * Omits an empty end. etcd reads an empty `range_end` that was sent as "\0", all keys from `key` on, unless the
- * request goes through the raft log, whose encoding drops empty fields.
- */
-function rangeEndMessage(rangeEnd = ""): Wire {
-  return rangeEnd === "" ? {} : { range_end: bytes(rangeEnd) };
-}
 
 function readRangeEnd(message: Wire, logged: boolean): string {
   const given = message.range_end;
@@ -112,16 +89,8 @@ function rangeOptions(message: Wire, logged: boolean): Omit<RangeRequest, "op" |
   };
 }
 
-const put: Call<"kv-put"> = {
+const put: StoreCall<"kv-put"> = {
   path: "/etcdserverpb.KV/Put",
-  writeRequest: (request) => ({
-    key: bytes(request.key),
-    value: bytes(request.value),
-    lease: signedId(request.lease ?? ""),
-    prev_kv: request.prevKv === true,
-    ignore_value: request.ignoreValue === true,
-    ignore_lease: request.ignoreLease === true,
-  }),
   readRequest: (message) => ({
     op: "kv-put",
     key: bytesAt(message, "key"),
@@ -140,13 +109,8 @@ const put: Call<"kv-put"> = {
   },
 };
 
-const deleteRange: Call<"kv-delete-range"> = {
+const deleteRange: StoreCall<"kv-delete-range"> = {
   path: "/etcdserverpb.KV/DeleteRange",
-  writeRequest: (request) => ({
-    key: bytes(request.key),
-    ...rangeEndMessage(request.rangeEnd),
-    prev_kv: request.prevKv === true,
-  }),
   readRequest: (message) => ({
     op: "kv-delete-range",
     key: bytesAt(message, "key"),
@@ -163,9 +127,8 @@ const deleteRange: Call<"kv-delete-range"> = {
   }),
 };
 
-const txn: Call<"kv-txn"> = {
+const txn: StoreCall<"kv-txn"> = {
   path: "/etcdserverpb.KV/Txn",
-  writeRequest: txnMessage,
   readRequest: readTxn,
   writeResult: (result, header) => ({
     succeeded: result.succeeded,
@@ -173,14 +136,6 @@ const txn: Call<"kv-txn"> = {
   }),
   readResult: readTxnResult,
 };
-
-function txnMessage(request: TxnRequest): Wire {
-  return {
-    compare: request.compare.map(compareMessage),
-    success: request.success.map(requestOpMessage),
-    failure: request.failure.map(requestOpMessage),
-  };
-}
 
 function readTxn(message: Wire): TxnRequest {
   const ops = [...messagesAt(message, "success"), ...messagesAt(message, "failure")];
@@ -198,19 +153,6 @@ function readTxnPart(message: Wire, logged: boolean): TxnRequest {
     success: messagesAt(message, "success").map(read),
     failure: messagesAt(message, "failure").map(read),
   };
-}
-
-function requestOpMessage(op: RequestOp): Wire {
-  switch (op.op) {
-    case "kv-range":
-      return { request_range: range.writeRequest(op) };
-    case "kv-put":
-      return { request_put: put.writeRequest(op) };
-    case "kv-delete-range":
-      return { request_delete_range: deleteRange.writeRequest(op) };
-    case "kv-txn":
-      return { request_txn: txnMessage(op) };
-  }
 }
 
 function readRequestOp(message: Wire, logged: boolean): RequestOp {
@@ -242,31 +184,6 @@ const TARGETS = {
   VALUE: "value",
   LEASE: "lease",
 } as const satisfies Record<string, TargetField>;
-
-function compareMessage(compare: Compare): Wire {
-  return {
-    result: compare.result === "not-equal" ? "NOT_EQUAL" : compare.result.toUpperCase(),
-    target: compare.target.field.toUpperCase(),
-    key: bytes(compare.key),
-    ...rangeEndMessage(compare.rangeEnd),
-    ...operandMessage(compare.target),
-  };
-}
-
-function operandMessage(target: Compare["target"]): Wire {
-  switch (target.field) {
-    case "version":
-      return { version: String(target.operand) };
-    case "create":
-      return { create_revision: String(target.operand) };
-    case "mod":
-      return { mod_revision: String(target.operand) };
-    case "lease":
-      return { lease: signedId(target.operand) };
-    case "value":
-      return { value: bytes(target.operand) };
-  }
-}
 
 function readCompare(message: Wire, logged: boolean): Compare {
   return {
@@ -363,16 +280,17 @@ function readOpResponse(message: Wire): OpResponse {
   return range.readResult(messageAt(message, "response_range") ?? {});
 }
 
-const compact: Call<"kv-compact"> = {
+const compact: StoreCall<"kv-compact"> = {
   path: "/etcdserverpb.KV/Compact",
-  writeRequest: (request) => ({ revision: String(request.revision) }),
   readRequest: (message) => ({ op: "kv-compact", revision: intAt(message, "revision") }),
   writeResult: () => ({}),
   readResult: () => ({ op: "kv-compact" }),
 };
 
 /** Service KV. */
-export const kvCalls: Calls<"kv-range" | "kv-put" | "kv-delete-range" | "kv-txn" | "kv-compact"> = {
+export const kvCalls: StoreCalls<
+  "kv-range" | "kv-put" | "kv-delete-range" | "kv-txn" | "kv-compact"
+> = {
   "kv-range": range,
   "kv-put": put,
   "kv-delete-range": deleteRange,

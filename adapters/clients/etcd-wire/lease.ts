@@ -1,4 +1,4 @@
-import type { Call, Calls } from "./calls.js";
+import type { StoreCall, StoreCalls } from "./calls.js";
 import {
   bytes,
   bytesOf,
@@ -11,9 +11,8 @@ import {
   signedId,
 } from "./fields.js";
 
-const grant: Call<"lease-grant"> = {
+const grant: StoreCall<"lease-grant"> = {
   path: "/etcdserverpb.Lease/LeaseGrant",
-  writeRequest: (request) => ({ TTL: String(request.ttl), ID: signedId(request.id ?? "") }),
   readRequest: (message) => ({
     op: "lease-grant",
     ttl: intAt(message, "TTL"),
@@ -27,17 +26,15 @@ const grant: Call<"lease-grant"> = {
   }),
 };
 
-const revoke: Call<"lease-revoke"> = {
+const revoke: StoreCall<"lease-revoke"> = {
   path: "/etcdserverpb.Lease/LeaseRevoke",
-  writeRequest: (request) => ({ ID: signedId(request.id) }),
   readRequest: (message) => ({ op: "lease-revoke", id: idAt(message, "ID") }),
   writeResult: () => ({}),
   readResult: () => ({ op: "lease-revoke" }),
 };
 
-const keepAlive: Call<"lease-keep-alive"> = {
+const keepAlive: StoreCall<"lease-keep-alive"> = {
   path: "/etcdserverpb.Lease/LeaseKeepAlive",
-  writeRequest: (request) => ({ ID: signedId(request.id) }),
   readRequest: (message) => ({ op: "lease-keep-alive", id: idAt(message, "ID") }),
   writeResult: (result) => ({ ID: signedId(result.id), TTL: String(result.ttl) }),
   readResult: (message) => ({
@@ -47,9 +44,8 @@ const keepAlive: Call<"lease-keep-alive"> = {
   }),
 };
 
-const timeToLive: Call<"lease-time-to-live"> = {
+const timeToLive: StoreCall<"lease-time-to-live"> = {
   path: "/etcdserverpb.Lease/LeaseTimeToLive",
-  writeRequest: (request) => ({ ID: signedId(request.id), keys: request.keys === true }),
   readRequest: (message) => ({
     op: "lease-time-to-live",
     id: idAt(message, "ID"),
@@ -70,9 +66,8 @@ const timeToLive: Call<"lease-time-to-live"> = {
   }),
 };
 
-const list: Call<"lease-list"> = {
+const list: StoreCall<"lease-list"> = {
   path: "/etcdserverpb.Lease/LeaseLeases",
-  writeRequest: () => ({}),
   readRequest: () => ({ op: "lease-list" }),
   writeResult: (result) => ({ leases: result.leases.map((id) => ({ ID: signedId(id) })) }),
   readResult: (message) => ({
@@ -82,7 +77,7 @@ const list: Call<"lease-list"> = {
 };
 
 /** Service Lease. A keep-alive stream carries any number of these requests. */
-export const leaseCalls: Calls<
+export const leaseCalls: StoreCalls<
   "lease-grant" | "lease-revoke" | "lease-keep-alive" | "lease-time-to-live" | "lease-list"
 > = {
   "lease-grant": grant,

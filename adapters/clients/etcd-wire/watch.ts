@@ -5,7 +5,6 @@ import type {
   WatchResponse,
 } from "../../../core/models/etcd/index.js";
 import {
-  bytes,
   bytesAt,
   flagAt,
   headerMessage,
@@ -21,32 +20,6 @@ import { keyValueMessage, readKeyValue } from "./kv.js";
 
 /** gRPC path of the watch stream. */
 export const WATCH_PATH = "/etcdserverpb.Watch/Watch";
-
-/** Converts a client's message on a watch stream to protobuf. */
-export function watchRequestMessage(message: WatchMessage): Wire {
-  switch (message.type) {
-    case "create":
-      return {
-        create_request: {
-          key: bytes(message.key),
-          ...(message.rangeEnd === undefined ? {} : { range_end: bytes(message.rangeEnd) }),
-          start_revision: String(message.startRevision ?? 0),
-          progress_notify: message.progressNotify === true,
-          filters: [
-            ...(message.noPut === true ? ["NOPUT"] : []),
-            ...(message.noDelete === true ? ["NODELETE"] : []),
-          ],
-          prev_kv: message.prevKv === true,
-          watch_id: String(message.watchId ?? 0),
-          fragment: message.fragment === true,
-        },
-      };
-    case "cancel":
-      return { cancel_request: { watch_id: String(message.watchId) } };
-    case "progress":
-      return { progress_request: {} };
-  }
-}
 
 /** Reads a client's message on a watch stream; null for an empty one, which etcd ignores. */
 export function readWatchRequest(message: Wire): WatchMessage | null {

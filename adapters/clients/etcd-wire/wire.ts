@@ -7,13 +7,16 @@ import { kvCalls } from "./kv.js";
 import { leaseCalls } from "./lease.js";
 import { maintenanceCalls } from "./maintenance.js";
 
+const STORE_CALLS = { ...kvCalls, ...leaseCalls };
+
+export type StoreCallName = keyof typeof STORE_CALLS;
+
 /**
  * Converts the calls of etcd's v3 API between the values of `core/models/etcd` and protobuf messages. Watches are in
- * wire-watch.ts; the parts of a snapshot need no conversion.
+ * watch.ts; the parts of a snapshot need no conversion.
  */
-const CALLS: Calls<CallName> = {
-  ...kvCalls,
-  ...leaseCalls,
+export const CALLS: Calls<CallName> = {
+  ...STORE_CALLS,
   ...authCalls,
   ...clusterCalls,
   ...maintenanceCalls,
@@ -26,16 +29,6 @@ const NAMES = new Map<string, CallName>(
 /** Name of the call with this gRPC path; null if it is a stream or not etcd's. */
 export function callAt(path: string): CallName | null {
   return NAMES.get(path) ?? null;
-}
-
-/** gRPC path of a call, such as `/etcdserverpb.KV/Range`. */
-export function pathOf(name: CallName): string {
-  return CALLS[name].path;
-}
-
-/** Converts a request to protobuf; used by clients. */
-export function writeRequest<Name extends CallName>(name: Name, request: CallRequest<Name>): Wire {
-  return CALLS[name].writeRequest(request);
 }
 
 /**
@@ -61,9 +54,9 @@ function hasHeader({ clusterId, memberId, revision, raftTerm }: ResponseHeader):
   return clusterId !== "" || memberId !== "" || revision !== 0 || raftTerm !== 0;
 }
 
-/** Reads a response; used by clients. */
-export function readResponse(name: CallName, message: Wire): V3Response {
-  return { ok: true, header: readHeader(message), result: CALLS[name].readResult(message) };
+/** Reads a response of the services KV and Lease. */
+export function readResponse(name: StoreCallName, message: Wire): V3Response {
+  return { ok: true, header: readHeader(message), result: STORE_CALLS[name].readResult(message) };
 }
 
 /** True for the result of a call with one response message, which `writeResult` accepts. */

@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import type { BackendBucket } from "../../../core/models/etcd/index.js";
-import { readSnapshotFile, writeDatabase, writeSnapshotFile } from "./bbolt.js";
+import { writeDatabase, writeSnapshotFile } from "./bbolt.js";
+import { readSnapshotFile } from "./testing/read-snapshot.js";
 
 /** Rows of any length, by key, as a bucket has them. */
 const rows = fc

@@ -3,20 +3,17 @@
  * HTTP, and snapshot files.
  *
  *     const etcd = new EtcdV3Client({ endpoints: ["http://127.0.0.1:2379"] });
- *     await etcd.put({ key: Buffer.from("greeting"), value: Buffer.from("hello") });
  *     const { kvs } = await etcd.range({ key: Buffer.from("greeting") });
  *     console.log(kvs[0]?.value.toString());
  *     etcd.close();
  *
- * `EtcdV2Client` is a client of the v2 API. `EtcdGrpcClient` takes and returns the values of `core/models/etcd`, which is useful
- * to compare a real member with a simulated one.
+ * `EtcdV2Client` is a client of the v2 API.
  */
 
-export { readSnapshotFile, writeSnapshotFile } from "./bbolt.js";
+export { writeSnapshotFile } from "./bbolt.js";
 export { etcdMethods, etcdPackage, methodTypes, type TypeJson, typeNamed } from "./proto.js";
 export { isZero, withoutZeros } from "./proto-zero.js";
 export { EtcdV2Client, type V2Call } from "./v2-client.js";
-export { readV2, v2Http } from "./v2-render.js";
 export {
   type Credentials,
   EtcdCallError,
@@ -25,7 +22,6 @@ export {
   type TlsFiles,
   type WatchStream,
 } from "./v3-client.js";
-export { EtcdGrpcClient } from "./v3-grpc.js";
 export type {
   Int64,
   KeyValue,

@@ -1,5 +1,6 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { type Micros, parseJson } from "../../../core/kernel/index.js";
 import type { EtcdReply, V2Action, V2Node, V2Request } from "../../../core/models/etcd/index.js";
+import { isFields } from "../../../core/view/index.js";
 
 /** A v2 request in HTTP: method, path with query, and the form in the body ("": no body). */
 export interface V2Http {
@@ -73,8 +74,8 @@ const ACTIONS: readonly V2Action[] = [
  * @param etcdIndex - the header X-Etcd-Index, null if missing
  */
 export function readV2(status: number, etcdIndex: string | null, body: string): EtcdReply {
-  const json = parse(body);
-  if (isObject(json) && (status === 200 || status === 201)) {
+  const json = parseJson(body);
+  if (isFields(json) && (status === 200 || status === 201)) {
     const node = readNode(json.node);
     const action = ACTIONS.find((known) => known === json.action);
     if (node !== null && action !== undefined) {
@@ -89,7 +90,7 @@ export function readV2(status: number, etcdIndex: string | null, body: string): 
       };
     }
   }
-  if (isObject(json) && typeof json.errorCode === "number") {
+  if (isFields(json) && typeof json.errorCode === "number") {
     const { errorCode, message, cause, index } = json;
     return {
       ok: false,
@@ -106,7 +107,7 @@ export function readV2(status: number, etcdIndex: string | null, body: string): 
 }
 
 function readNode(json: unknown): V2Node | null {
-  if (!isObject(json)) return null;
+  if (!isFields(json)) return null;
   const { key, value, dir, nodes, expiration, ttl, modifiedIndex, createdIndex } = json;
   return {
     // etcd's responses omit the key of the root.
@@ -128,16 +129,4 @@ function microsOf(time: string): Micros {
   const whole = Date.parse(seconds + zone);
   if (Number.isNaN(whole)) return 0;
   return whole * 1_000 + Number(fraction.padEnd(6, "0").slice(0, 6));
-}
-
-function parse(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return null;
-  }
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return value !== null && typeof value === "object" && !Array.isArray(value);
 }

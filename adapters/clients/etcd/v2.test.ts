@@ -2,7 +2,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { afterEach, expect, test } from "vitest";
 import { SECOND } from "../../../core/kernel/index.js";
 import type { V2Request } from "../../../core/models/etcd/index.js";
-import { EtcdV2Client, readV2, v2Http } from "./index.js";
+import { EtcdV2Client } from "./index.js";
+import { readV2, v2Http } from "./v2-render.js";
 
 const open: (() => void)[] = [];
 afterEach(() => {

@@ -13,17 +13,9 @@ import {
 import type { MethodDefinition, PackageDefinition } from "./grpc-types.js";
 import { etcdPackage } from "./proto.js";
 import type {
-  DeleteRangeRequest,
-  DeleteRangeResponse,
-  LeaseGrantResponse,
-  PutRequest,
-  PutResponse,
   RangeRequest,
   RangeResponse,
-  ResponseHeader,
   StatusResponse,
-  TxnRequest,
-  TxnResponse,
   WatchCreateRequest,
   WatchResponse,
 } from "./v3-types.js";
@@ -48,8 +40,6 @@ export interface EtcdV3Options {
   readonly tls?: TlsFiles;
   /** Log in as this user. */
   readonly user?: Credentials;
-  /** Deadline of every unary call; default 5,000. */
-  readonly deadlineMs?: number;
 }
 
 /** A failed call, with its gRPC status code (`status` of grpc-js) and etcd's error text. */
@@ -78,6 +68,9 @@ export interface WatchListener {
   ended(error: EtcdCallError): void;
 }
 
+/** Of every unary call. */
+const DEADLINE_MS = 5_000;
+
 const CHANNEL_OPTIONS: ChannelOptions = {
   // etcd closes connections that ping more often than every 5 s (grpc-keepalive-min-time).
   "grpc.keepalive_time_ms": 10_000,
@@ -91,16 +84,14 @@ const CHANNEL_OPTIONS: ChannelOptions = {
 };
 
 /**
- * A thin client of etcd's v3 API. Every call has a deadline. If an endpoint does not reply, the client moves
- * to the next. A range is tried once at each endpoint. A write is never retried, because the member may have
- * applied it.
+ * A thin client that reads through etcd's v3 API. Every call has a deadline. If an endpoint does not reply, the client
+ * moves to the next. A range is tried once at each endpoint.
  */
 export class EtcdV3Client {
   readonly #endpoints: readonly string[];
   readonly #clients: (Client | null)[];
   readonly #credentials: (endpoint: string) => ChannelCredentials;
   readonly #package: PackageDefinition = etcdPackage();
-  readonly #deadlineMs: number;
   readonly #user: Credentials | undefined;
   #token: string | null = null;
   #current = 0;
@@ -109,7 +100,6 @@ export class EtcdV3Client {
     if (options.endpoints.length === 0) throw new RangeError("at least one endpoint");
     this.#endpoints = options.endpoints;
     this.#clients = options.endpoints.map(() => null);
-    this.#deadlineMs = options.deadlineMs ?? 5_000;
     this.#user = options.user;
     const { ca = null, key = null, cert = null } = options.tls ?? {};
     this.#credentials = (endpoint) =>
@@ -144,30 +134,6 @@ export class EtcdV3Client {
         if (!isUnreachable(error) || tried >= this.#endpoints.length) throw error;
       }
     }
-  }
-
-  put(request: PutRequest): Promise<PutResponse> {
-    return this.#unary("KV", "Put", request);
-  }
-
-  deleteRange(request: DeleteRangeRequest): Promise<DeleteRangeResponse> {
-    return this.#unary("KV", "DeleteRange", request);
-  }
-
-  txn(request: TxnRequest): Promise<TxnResponse> {
-    return this.#unary("KV", "Txn", request);
-  }
-
-  compact(revision: string): Promise<{ readonly header: ResponseHeader }> {
-    return this.#unary("KV", "Compact", { revision });
-  }
-
-  leaseGrant(ttlSeconds: number, id = "0"): Promise<LeaseGrantResponse> {
-    return this.#unary("Lease", "LeaseGrant", { TTL: String(ttlSeconds), ID: id });
-  }
-
-  leaseRevoke(id: string): Promise<{ readonly header: ResponseHeader }> {
-    return this.#unary("Lease", "LeaseRevoke", { ID: id });
   }
 
   status(): Promise<StatusResponse> {
@@ -243,7 +209,7 @@ export class EtcdV3Client {
         decoder<Response>(definition),
         request,
         metadata,
-        { deadline: Date.now() + this.#deadlineMs },
+        { deadline: Date.now() + DEADLINE_MS },
         (error, response) => {
           if (error === null && response !== undefined) return resolve(response);
           const failure = new EtcdCallError(

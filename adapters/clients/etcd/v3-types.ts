@@ -30,9 +30,6 @@ export interface RangeRequest {
   readonly range_end?: Buffer;
   readonly limit?: Int64;
   readonly revision?: Int64;
-  readonly serializable?: boolean;
-  readonly keys_only?: boolean;
-  readonly count_only?: boolean;
 }
 
 /** The selected keys. */
@@ -41,70 +38,6 @@ export interface RangeResponse {
   readonly kvs: readonly KeyValue[];
   readonly more: boolean;
   readonly count: Int64;
-}
-
-/** Stores a value. */
-export interface PutRequest {
-  readonly key: Buffer;
-  readonly value: Buffer;
-  readonly lease?: Int64;
-  readonly prev_kv?: boolean;
-}
-
-/** The previous value, if it was requested. */
-export interface PutResponse {
-  readonly header: ResponseHeader;
-  readonly prev_kv: KeyValue | null;
-}
-
-/** Deletes one key, or a range as in `RangeRequest`. */
-export interface DeleteRangeRequest {
-  readonly key: Buffer;
-  readonly range_end?: Buffer;
-  readonly prev_kv?: boolean;
-}
-
-/** The number of deleted keys, and their values if requested. */
-export interface DeleteRangeResponse {
-  readonly header: ResponseHeader;
-  readonly deleted: Int64;
-  readonly prev_kvs: readonly KeyValue[];
-}
-
-/** One operation of a transaction. */
-export type RequestOp =
-  | { readonly request_range: RangeRequest }
-  | { readonly request_put: PutRequest }
-  | { readonly request_delete_range: DeleteRangeRequest };
-
-/** Results of a comparison in a transaction. */
-export const COMPARE = { EQUAL: 0, GREATER: 1, LESS: 2, NOT_EQUAL: 3 } as const;
-/** Fields of a key that a transaction can compare. */
-export const TARGET = { VERSION: 0, CREATE: 1, MOD: 2, VALUE: 3, LEASE: 4 } as const;
-
-/** A condition of a transaction. Set only the operand named by `target`. */
-export interface Compare {
-  readonly key: Buffer;
-  readonly result: (typeof COMPARE)[keyof typeof COMPARE];
-  readonly target: (typeof TARGET)[keyof typeof TARGET];
-  readonly version?: Int64;
-  readonly create_revision?: Int64;
-  readonly mod_revision?: Int64;
-  readonly value?: Buffer;
-  readonly lease?: Int64;
-}
-
-/** A transaction: runs `success` if all comparisons hold, else `failure`. */
-export interface TxnRequest {
-  readonly compare: readonly Compare[];
-  readonly success: readonly RequestOp[];
-  readonly failure: readonly RequestOp[];
-}
-
-/** Whether the comparisons held. */
-export interface TxnResponse {
-  readonly header: ResponseHeader;
-  readonly succeeded: boolean;
 }
 
 /** Watches one key, or a range as in `RangeRequest`. */
@@ -134,14 +67,6 @@ export interface WatchResponse {
   readonly cancel_reason: string;
   readonly fragment: boolean;
   readonly events: readonly WatchEvent[];
-}
-
-/** The new lease; `TTL` is in seconds. */
-export interface LeaseGrantResponse {
-  readonly header: ResponseHeader;
-  readonly ID: Int64;
-  readonly TTL: Int64;
-  readonly error: string;
 }
 
 /** Status of the member; `dbSize` is in bytes. */

@@ -11,26 +11,29 @@ import type {
   WatchMessage,
   WatchResponse,
 } from "../../../core/models/etcd/index.js";
-import type { CallName, CallRequest, CallResult } from "../etcd-wire/index.js";
+import type { CallRequest, CallResult } from "../etcd-wire/calls.js";
+import type { CallName } from "../etcd-wire/index.js";
 import {
   callAt,
-  codeNumber,
-  failureOf,
   isWire,
-  pathOf,
   readRequest,
-  readResponse,
   readWatchRequest,
   readWatchResponse,
   statusOf,
   WATCH_PATH,
   type Wire,
   WireRefusal,
-  watchRequestMessage,
   watchResponseMessage,
-  writeRequest,
   writeResult,
 } from "../etcd-wire/index.js";
+import {
+  codeNumber,
+  failureOf,
+  pathOf,
+  watchRequestMessage,
+} from "../etcd-wire/testing/client-side.js";
+import { writeRequest } from "../etcd-wire/testing/requests.js";
+import { readAnyResponse } from "../etcd-wire/testing/responses.js";
 import { etcdMethods } from "./proto.js";
 
 const byteString = fc
@@ -325,7 +328,7 @@ describe("messages of etcd's protos", () => {
         const path = pathOf(value.op);
         const message = throughResponse(path, writeResult(value.op, head, value));
         const expected: V3Response = { ok: true, header: head, result: value };
-        expect(readResponse(value.op, message)).toEqual(expected);
+        expect(readAnyResponse(value.op, message)).toEqual(expected);
       }),
     );
   });

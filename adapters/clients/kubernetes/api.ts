@@ -1,5 +1,6 @@
 /** Requests to the API of Kubernetes, whatever carries them. */
 import * as z from "zod";
+import { parseJson } from "../../../core/kernel/index.js";
 import { withoutUrlSecrets } from "../url-secrets.js";
 
 /** How the API server refuses a request. */
@@ -70,11 +71,7 @@ export interface Kubectl {
 
 /** Null if the text is no such JSON. The parser's message is dropped, because objects may hold secrets. */
 export function parsed<Value>(schema: z.ZodType<Value>, text: string): Value | null {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return schema.safeParse(parseJson(text)).data ?? null;
 }
 
 export const NO_LIST = "the reply is no whole list";

@@ -5,5 +5,5 @@
  *     const nodes = await listed(kubectl, nodeSchema, { resource: "nodes" });
  *     kubectl.close();
  */
-export { type Kubectl, KubectlFailure, listed, type Query } from "./api.js";
+export { type Kubectl, KubectlFailure, listed } from "./api.js";
 export { kubectlFor } from "./connection.js";

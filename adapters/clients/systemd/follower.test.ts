@@ -1,7 +1,7 @@
 import { Subject } from "rxjs";
 import { expect, test } from "vitest";
+import type { BusSignal } from "./bus.js";
 import { UnitFollower } from "./follower.js";
-import type { BusSignal } from "./index.js";
 
 /** What a follower of `a.service` reports for these signals, each as its member and body. */
 function reports(...signals: (readonly [string, ...unknown[]])[]): string[] {

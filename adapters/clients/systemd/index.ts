@@ -9,10 +9,6 @@
  *
  * Requests and replies are those of the modelled systemd in `core/models/systemd`, so a machine works with either.
  */
-export {
-  BusError,
-  type BusSignal,
-  SystemBus,
-} from "./bus.js";
+
+export { BusError, type BusSignal, SystemBus } from "./bus.js";
 export { LiveSystemd } from "./manager.js";
-export { readStatus, unitOfPath } from "./status.js";

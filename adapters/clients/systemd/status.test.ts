@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readStatus, unitOfPath } from "./index.js";
+import { readStatus, unitOfPath } from "./status.js";
 
 test("object paths give back the names they escape", () => {
   const folder = "/org/freedesktop/systemd1/unit";

@@ -1,11 +1,5 @@
-import {
-  type Fields,
-  factSentence,
-  fieldsOf,
-  HostNames,
-  numberOf,
-  textOf,
-} from "../../../core/view/index.js";
+import { parseJson } from "../../../core/kernel/index.js";
+import { factSentence, fieldsOf, HostNames, numberOf, textOf } from "../../../core/view/index.js";
 import { clockOf } from "../../../viz/analysis/timeline/index.js";
 import type { Glimpse } from "../../../viz/tui/index.js";
 import { openLog } from "../../files/orlog/index.js";
@@ -21,7 +15,10 @@ export function endsOfLog(path: string): Glimpse | null {
   const { bytes, tail } = readEnds(path);
   const names = HostNames.of(header);
   const { format } = clockOf(header);
-  const records = tail.map(parseRecord).filter(({ at }) => typeof at === "number");
+  // The last line of a log that is still being written may be cut.
+  const records = tail
+    .map((line) => fieldsOf(parseJson(line)))
+    .filter(({ at }) => typeof at === "number");
   const lines = records
     .filter(({ type }) => type === "fact")
     .map((record) => {
@@ -32,13 +29,4 @@ export function endsOfLog(path: string): Glimpse | null {
   const last = records.at(-1);
   const times = last === undefined ? "" : `${format(0)} to ${format(numberOf(last, "at"))}`;
   return { files: [{ file: path, bytes, hosts: names.hosts, times, lines }], others: 0, bytes };
-}
-
-/** The last line of a log that is still being written may be cut. */
-function parseRecord(line: string): Fields {
-  try {
-    return fieldsOf(JSON.parse(line));
-  } catch {
-    return {};
-  }
 }

@@ -8,7 +8,8 @@ import { afterAll, expect, test } from "vitest";
 import { importLogs } from "./import.js";
 import { Matcher } from "./matcher.js";
 import { redacted } from "./redact.js";
-import { LIMITS, TooLarge } from "./sources/index.js";
+import { TooLarge } from "./sources/index.js";
+import { LIMITS } from "./sources/unpack.js";
 import { FORMS, GREETER, greeted, greetings } from "./testing/forms.js";
 
 const root = mkdtempSync(join(tmpdir(), "orrery-logs-"));

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
-import { importTexts } from "./importer.js";
+import { importTexts } from "./testing/import-texts.js";
 
 const zap = (level: string, message: string, more = "") =>
   `etcd[8]: {"level":"${level}","msg":"${message}"${more}}`;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
-import { importTexts } from "../import/index.js";
+import { importTexts } from "../import/testing/import-texts.js";
 import { rebuild } from "./index.js";
 
 const IDS = { "cp-1": "a1a1a1a1a1a1a1a1", "cp-2": "b2b2b2b2b2b2b2b2", "cp-3": "c3c3c3c3c3c3c3c3" };

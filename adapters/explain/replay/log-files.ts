@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { parseJson } from "../../../core/kernel/index.js";
 import { fieldsOf, shortened } from "../../../core/view/index.js";
 import { runWithin } from "../../../viz/analysis/timeline/index.js";
 import type { Excerpt, FilePlace, Hits, LogFiles, Pattern } from "../../../viz/tui/index.js";
@@ -113,11 +114,7 @@ const plain = (text: string): string =>
 
 /** The fields of a line of `journalctl -o json`; none for another line. */
 function journalFields(text: string): ReturnType<typeof fieldsOf> {
-  try {
-    return text.startsWith("{") && text.includes('"MESSAGE"') ? fieldsOf(JSON.parse(text)) : {};
-  } catch {
-    return {};
-  }
+  return text.startsWith("{") && text.includes('"MESSAGE"') ? fieldsOf(parseJson(text)) : {};
 }
 
 async function search(

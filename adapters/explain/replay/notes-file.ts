@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { parseJson } from "../../../core/kernel/index.js";
 import { textOfBytes } from "../../../core/text/words/index.js";
 import type { Note, NoteBook } from "../../../viz/tui/index.js";
 import { readInput } from "../../files/input/index.js";
@@ -130,12 +131,8 @@ function load(path: string): StoredNotes | { readonly problem: string } {
       ? { notes: [] }
       : { problem: `${basename(path)} cannot be read (${codeOf(error) || reasonOf(error)})` };
   }
-  try {
-    const stored: unknown = JSON.parse(text);
-    if (isStored(stored)) return stored;
-  } catch {
-    // The message below covers this.
-  }
+  const stored = parseJson(text);
+  if (isStored(stored)) return stored;
   return { problem: `${basename(path)} has no list of notes; rename it to write new ones` };
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { inventoryBytesMax } from "../../inventory/index.js";
+import { inventoryBytesMax } from "../../inventory/formats.js";
 import { readInput } from "./input-file.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-input-"));

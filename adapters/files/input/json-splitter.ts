@@ -1,5 +1,7 @@
 /** Splits JSON of any size and layout into its documents and the items of their lists, as Kubernetes writes them. */
 
+import { parseJson } from "../../../core/kernel/index.js";
+
 /** Most bytes of one item. etcd stores no object above 1.5 MB. */
 const ITEM_BYTES_MAX = 32_000_000;
 
@@ -38,14 +40,6 @@ export interface JsonSink {
 type Place = Pick<JsonPiece, "line" | "column">;
 
 const BEFORE_ITEMS = /"[iI]tems"\s*:\s*\[$/;
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 /** Where the reader is: between documents, in one, between its items, in an item, in a log, or in a line that it skips. */
 type State = "top" | "document" | "list" | "item" | "log" | "line";
@@ -146,7 +140,7 @@ export class JsonSplitter {
     if (last < from) return 0;
     const end = last + closing.length;
     const whole = `[${part.toString("utf8", from, end)}]`;
-    const values = parsed(whole);
+    const values = parseJson(whole);
     const ends: number[] = [];
     for (let at = whole.indexOf(closing); at >= 0; at = whole.indexOf(closing, at + 1))
       ends.push(at + closing.length);
@@ -230,7 +224,7 @@ export class JsonSplitter {
   #finish(): void {
     const isItem = this.#state === "item";
     const text = isItem ? this.#take() : this.#head + this.#take();
-    const piece = { ...this.#start, text, value: parsed(text) };
+    const piece = { ...this.#start, text, value: parseJson(text) };
     this.#state = isItem ? "list" : "top";
     if (isItem) this.sink.item(piece, this.#kind);
     else {

@@ -1,4 +1,4 @@
-import type { LogRecord } from "../../../core/kernel/index.js";
+import { countWhile, type LogRecord } from "../../../core/kernel/index.js";
 import type { FilePlace, LogReader } from "./reader.js";
 
 /** A part of a log whose records are read together. */
@@ -74,13 +74,7 @@ export class BlockReader {
   }
 
   #numberOf(index: number): number {
-    let low = 0;
-    let high = this.#blocks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#blocks[middle]?.first ?? 0) <= index) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    const blocks = this.#blocks;
+    return countWhile(blocks.length, (i) => (blocks[i]?.first ?? 0) <= index) - 1;
   }
 }

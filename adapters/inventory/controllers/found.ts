@@ -122,9 +122,6 @@ export interface Program {
 
 export const NO_NODE: Selector = [{ key: NODE_NAME, operator: "In", values: [] }];
 
-/** Orders texts by their code units. */
-export const before = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
 export const nameOf = (object: Field): string => object.get("metadata", "name").text();
 
 /** Undefined unless the text is a version, and not, say, a variable that Flux has yet to replace. */

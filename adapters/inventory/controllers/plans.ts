@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { ascending, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { CONTROLLERS, type Pool } from "../../../core/models/drain-controller/index.js";
 import {
   CORDON,
@@ -11,7 +11,6 @@ import { namesText } from "../../../core/view/index.js";
 import type { Field } from "../field.js";
 import { compares, readSelector, readToleration } from "../kubernetes/index.js";
 import {
-  before,
   type FoundController,
   NO_NODE,
   type NodeNotes,
@@ -134,7 +133,7 @@ export function readPlans(
     settings: {
       ...preset,
       ...(isKnown && { order: "listed" }),
-      listed: turns.sort(([a], [b]) => before(a, b)).map(([, name]) => name),
+      listed: turns.sort(([a], [b]) => ascending(a, b)).map(([, name]) => name),
       holders: applying.map((each) => each.text()),
       pools: plans.map((plan) => poolOf(plan, names, deadline)),
     },

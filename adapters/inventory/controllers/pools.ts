@@ -1,7 +1,8 @@
+import { ascending } from "../../../core/kernel/index.js";
 import { CONTROLLERS, ONE_POOL, type Pool } from "../../../core/models/drain-controller/index.js";
 import type { Field } from "../field.js";
 import { readSelector } from "../kubernetes/index.js";
-import { before, type FoundController, NO_NODE, type NodeNotes, nameOf } from "./found.js";
+import { type FoundController, NO_NODE, type NodeNotes, nameOf } from "./found.js";
 
 /** Reads OpenShift's MachineConfigPools. A node belongs to `master`, else to a custom pool, else to `worker`. */
 export function readMachinePools(
@@ -29,7 +30,7 @@ export function readMachinePools(
     settings: {
       ...CONTROLLERS.mco,
       pools: pools.sort((a, b) => rank(a) - rank(b)),
-      listed: nodes.toSorted((a, b) => before(a.created, b.created)).map(({ name }) => name),
+      listed: nodes.toSorted((a, b) => ascending(a.created, b.created)).map(({ name }) => name),
       holders: nodes.filter(isBusy).map(({ name }) => name),
     },
     timeZones: {},

@@ -1,3 +1,4 @@
+import { parseJson } from "../../../core/kernel/index.js";
 import type { AgentStatus, LockStatus } from "../../../core/operate/status/index.js";
 import { fieldsOf, listOf, numberOf, textOf } from "../../../core/view/index.js";
 import type { Access } from "../access.js";
@@ -54,12 +55,9 @@ export function lockOf(set: Field, nowMs: number): LockStatus[] {
   const metadata = set.get("metadata");
   const annotation = metadata.get("annotations", `${KURED}node-lock`);
   if (annotation.isMissing) return [];
-  let value: unknown;
-  try {
-    value = JSON.parse(annotation.text());
-  } catch {
+  const value = parseJson(annotation.text());
+  if (value === undefined)
     annotation.refuse("kured's lock as JSON", "Repair or remove the annotation.");
-  }
   const lock = fieldsOf(value);
   const holders = ("maxOwners" in lock ? listOf(lock, "locks") : [lock])
     .map(fieldsOf)

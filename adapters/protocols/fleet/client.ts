@@ -1,3 +1,4 @@
+import { parseJson } from "../../../core/kernel/index.js";
 import {
   type ApiMachine,
   type ApiUnit,
@@ -5,6 +6,7 @@ import {
   type FleetHttpResponse,
   type JobState,
   type RegisteredState,
+  textsOf,
   type UnitFile,
   type UnitOption,
   unitFromOptions,
@@ -65,7 +67,7 @@ export class FleetClient {
     return this.#pages("/machines", "machines", (item) => ({
       id: text(item, "id"),
       publicIp: text(item, "primaryIP"),
-      metadata: texts(field(item, "metadata")),
+      metadata: textsOf(field(item, "metadata")),
     }));
   }
 
@@ -153,11 +155,7 @@ export class FleetClient {
     const { status, headers, body } = await this.#ask({ method: "GET", target });
     if (status !== 200 || !(headers["Content-Type"] ?? "").startsWith("application/json"))
       return null;
-    try {
-      return JSON.parse(body);
-    } catch {
-      return null;
-    }
+    return parseJson(body) ?? null;
   }
 
   async #pages<Item>(
@@ -181,11 +179,9 @@ export class FleetClient {
     const { status, body } = await this.#ask({ method: "GET", target: `${API}${path}` });
     if (status === 404) return null;
     if (status !== 200) throw new FleetApiError(status, body);
-    try {
-      return JSON.parse(body);
-    } catch {
-      throw new Unreachable(`${this.transport.name}: the server there does not speak fleet's API`);
-    }
+    const json = parseJson(body);
+    if (json !== undefined) return json;
+    throw new Unreachable(`${this.transport.name}: the server there does not speak fleet's API`);
   }
 
   async #put(name: string, json: unknown): Promise<void> {
@@ -252,18 +248,8 @@ function integer(json: unknown, name: string): number {
   return typeof value === "number" ? value : 0;
 }
 
-function texts(json: unknown): Record<string, string> {
-  if (json === null || typeof json !== "object") return {};
-  return Object.fromEntries(Object.entries(json).filter(([, value]) => typeof value === "string"));
-}
-
 function errorText(status: number, body: string): string {
-  let message = "";
-  try {
-    message = text(field(JSON.parse(body), "error"), "message");
-  } catch {
-    // Not an error entity of fleet's API; the message shows the body.
-  }
+  const message = text(field(parseJson(body), "error"), "message");
   if (message !== "") return `googleapi: Error ${status}: ${message}`;
   return `googleapi: got HTTP response code ${status} with body: ${body}`;
 }

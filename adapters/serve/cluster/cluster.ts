@@ -151,11 +151,6 @@ export class ServedCluster {
     return `127.0.0.1:${this.#ports[node] ?? 0}`;
   }
 
-  /** Address of a host's fleet API; null until its fleetd first runs. Stays the same afterwards. */
-  fleetAddressOf(node: NodeIndex): string | null {
-    return this.#fleets[node]?.address ?? null;
-  }
-
   /** Address of the discovery service; null if the scenario has none or it has not opened yet. */
   get discoveryAddress(): string | null {
     return this.#discovery?.address ?? null;

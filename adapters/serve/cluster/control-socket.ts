@@ -1,6 +1,7 @@
 import { accessSync, constants, lstatSync, rmSync } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { dirname, win32 } from "node:path";
+import { parseJson } from "../../../core/kernel/index.js";
 import { writeProblem } from "../../files/orlog/index.js";
 import { reportError } from "../../terminal/index.js";
 import type { ControlAnswer } from "./control.js";
@@ -86,12 +87,8 @@ function isAbandoned(path: string): Promise<boolean> {
 }
 
 function answerTo(line: string, run: (words: readonly string[]) => ControlAnswer): ControlAnswer {
-  let json: unknown;
-  try {
-    json = JSON.parse(line);
-  } catch {
-    return { ok: false, text: "not a JSON line" };
-  }
+  const json = parseJson(line);
+  if (json === undefined) return { ok: false, text: "not a JSON line" };
   const words = json !== null && typeof json === "object" && "words" in json ? json.words : null;
   if (!Array.isArray(words) || !words.every((word) => typeof word === "string")) {
     return { ok: false, text: 'expected {"words":["status"]}' };

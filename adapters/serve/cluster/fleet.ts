@@ -1,6 +1,7 @@
 import type { HostState } from "../../../core/host/index.js";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/models/fleet/index.js";
 import { viewUnit } from "../../../core/models/systemd/index.js";
+import { decodedPart } from "../../../core/text/words/index.js";
 import { MACHINES_PATH } from "../../protocols/fleet/index.js";
 import type { UnitJournal } from "./unit-journal.js";
 
@@ -26,7 +27,7 @@ export function answerExtension(
       200,
       hosts.map(({ config }) => config.machineId),
     );
-  const unit = decoded(name);
+  const unit = decodedPart(name);
   const host = hosts.find(({ config }) => config.machineId === machine);
   if (host === undefined) return answer(404, {});
   if (wantsJournal !== undefined) {
@@ -38,15 +39,6 @@ export function answerExtension(
   if (view === null) return answer(404, {});
   const { name: id, ...rest } = view;
   return answer(200, { unit: id, ...rest });
-}
-
-/** An invalid escape stays as it is; no unit has such a name. */
-function decoded(name: string): string {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
 }
 
 function answer(status: number, json: unknown): FleetHttpResponse {

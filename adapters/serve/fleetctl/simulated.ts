@@ -1,6 +1,6 @@
-import type { Packet } from "../../../core/host/index.js";
+import { isEtcdReply, type Packet } from "../../../core/host/index.js";
 import { MILLISECOND, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { ClientReply, EtcdReply } from "../../../core/models/etcd/index.js";
+import type { ClientReply } from "../../../core/models/etcd/index.js";
 import type { FleetHttpResponse } from "../../../core/models/fleet/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
@@ -89,7 +89,7 @@ export async function simulatedTransport(options: SimulatedFleetOptions): Promis
       const call = ++calls;
       const packet = { kind: "etcd-request", call, request } as const;
       const reply = ask(member.config.index, packet, () => replies.get(call));
-      if (isV2Reply(reply)) return reply;
+      if (isEtcdReply(reply)) return reply;
       throw new Unreachable(`${name}: the reply of etcd is not one of the v2 API`);
     },
     sleep: async (ms) => {
@@ -98,8 +98,4 @@ export async function simulatedTransport(options: SimulatedFleetOptions): Promis
     },
     close: () => {},
   };
-}
-
-function isV2Reply(reply: ClientReply): reply is EtcdReply {
-  return "node" in reply || "errorCode" in reply || "unreachable" in reply;
 }

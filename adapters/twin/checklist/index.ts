@@ -13,4 +13,4 @@ export {
   type Risk,
 } from "./checklist.js";
 export { drainsDue } from "./drains.js";
-export { type Evidence, type Examined, gather } from "./evidence.js";
+export { gather } from "./evidence.js";

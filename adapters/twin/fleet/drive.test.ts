@@ -4,7 +4,8 @@ import { SECOND, stepInPlace } from "../../../core/kernel/index.js";
 import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import type { SystemdReply, SystemdRequest } from "../../../core/models/systemd/index.js";
 import { LINK_DEFAULTS, type LinkStimulus, link } from "../../live/index.js";
-import { type EtcdPort, EtcdShadow, StartGate, SystemdShadow, withTakeover } from "./index.js";
+import { type EtcdPort, EtcdShadow, StartGate, SystemdShadow } from "./index.js";
+import { withTakeover } from "./takeover.js";
 
 const ask = (etcd: EtcdPort, request: V2Request): Promise<EtcdReply> =>
   new Promise((resolve) => {

@@ -20,13 +20,5 @@ export {
   sourcesOf,
   stateOf,
 } from "./follow.js";
-export { prefixEnd } from "./perform.js";
 export { pollHosts } from "./poll.js";
-export {
-  keyBytes,
-  renderKey,
-  renderPair,
-  renderValue,
-} from "./render.js";
 export { Secrets } from "./secrets.js";
-export { ObserveV2Performer } from "./v2.js";

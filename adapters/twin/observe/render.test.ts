@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { keyBytes, prefixEnd, renderKey, renderPair, renderValue } from "./index.js";
+import { prefixEnd } from "./perform.js";
+import { keyBytes, renderKey, renderPair, renderValue } from "./render.js";
 
 test("bytes that are not text go through base64 and come back the same", () => {
   const bytes = Buffer.from([0xff, 0xfe, 0x00]);

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import type { ObserveStimulus } from "../../../core/operate/observe/index.js";
 import { EtcdV2Client } from "../../clients/etcd/index.js";
-import { ObserveV2Performer } from "./index.js";
+import { ObserveV2Performer } from "./v2.js";
 
 const leaf = (key: string, modifiedIndex: number) => {
   return { key, value: "v", modifiedIndex, createdIndex: modifiedIndex };

@@ -1,6 +1,6 @@
 /** The folder in which a rollout keeps its `note` and `claim` on a host. */
 import * as z from "zod";
-import { SECOND } from "../../../core/kernel/index.js";
+import { parseJson, SECOND } from "../../../core/kernel/index.js";
 import { type Claim, lateFailureIn, type Note } from "../../../core/operate/rollout/index.js";
 import { type RolloutTrace, UNREAD } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
@@ -91,11 +91,7 @@ const noteSchema: z.ZodType<Note> = z.object({
 });
 
 function parse<Value>(schema: z.ZodType<Value>, text: string): Value | null | undefined {
-  try {
-    return text === "" ? null : schema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  return text === "" ? null : schema.safeParse(parseJson(text)).data;
 }
 
 /** Null for a missing file, undefined for a damaged one. */

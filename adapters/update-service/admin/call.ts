@@ -128,8 +128,3 @@ export function missing(what: string, id: string): never {
 export function lookUp<T>(all: ReadonlyMap<string, T>, what: string, id: string): T {
   return all.get(id) ?? missing(what, id);
 }
-
-/** An order that doesn't depend on the locale. */
-export function ascending<T extends string | number>(left: T, right: T): number {
-  return left < right ? -1 : left > right ? 1 : 0;
-}

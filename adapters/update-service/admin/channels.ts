@@ -1,12 +1,13 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
+import { ascending } from "../../../core/kernel/index.js";
 import {
   ARCHES,
   type ChannelRecord,
   type ChannelSpec,
 } from "../../../core/operate/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
-import { type App, ascending, type Call, type Json, lookUp, missing, type Route } from "./call.js";
+import { type App, type Call, type Json, lookUp, missing, type Route } from "./call.js";
 import { newestReleases, PACKAGE, packageJson, releaseOf } from "./packages.js";
 import { arch, orEmpty, reference } from "./values.js";
 

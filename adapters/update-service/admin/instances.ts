@@ -1,9 +1,9 @@
 import * as z from "zod";
-import type { Micros } from "../../../core/kernel/index.js";
+import { ascending, type Micros } from "../../../core/kernel/index.js";
 import type { Instance } from "../../../core/models/update/index.js";
 import { type HostRecord, historyOf, STATUSES } from "../../../core/operate/update-server/index.js";
 import { fields } from "../../protocols/web/index.js";
-import { type App, ascending, type Call, type Json, lookUp, missing, type Route } from "./call.js";
+import { type App, type Call, type Json, lookUp, missing, type Route } from "./call.js";
 import { GROUP, groupOf } from "./groups.js";
 import { anyText, lookBack } from "./values.js";
 

@@ -1,6 +1,7 @@
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import * as z from "zod";
+import { parseJson } from "../../../core/kernel/index.js";
 import type { Health, RebootGroupSpec } from "../../../core/operate/update-server/index.js";
 import type { TlsFiles } from "../../clients/etcd/index.js";
 import { bodyOf } from "./body.js";
@@ -43,11 +44,7 @@ const MEMBER_LIST = z.object({
 const HEALTHY = z.object({ health: z.literal("true") });
 
 function parsed<T>(schema: z.ZodType<T>, reply: Reply): T | undefined {
-  try {
-    return reply.ok ? schema.parse(JSON.parse(reply.text)) : undefined;
-  } catch {
-    return undefined;
-  }
+  return reply.ok ? schema.safeParse(parseJson(reply.text)).data : undefined;
 }
 
 /** Asks only the given URLs. A member that is not among them counts as down, and one with two URLs counts once. */

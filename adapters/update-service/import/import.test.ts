@@ -1,6 +1,7 @@
 import { Router } from "express";
 import { expect, onTestFinished, test } from "vitest";
-import { DEFAULT_POLICY, FCOS_APP_ID } from "../../../core/operate/update-server/index.js";
+import { FCOS_APP_ID } from "../../../core/operate/update-server/defaults.js";
+import { DEFAULT_POLICY } from "../../../core/operate/update-server/index.js";
 import { byAda, FLATCAR } from "../../../core/operate/update-server/testing/questions.js";
 import { ADMIN, send } from "../../protocols/web/testing/client.js";
 import { adminApi } from "../admin/index.js";

@@ -8,6 +8,6 @@ export { copyData } from "./copy.js";
 export { DatabaseStorage } from "./database/storage.js";
 export { FolderStorage } from "./folder-storage.js";
 export { ServiceLogReader } from "./log-reader.js";
-export { readServiceState, rederiverFor } from "./recover.js";
+export { rederiverFor } from "./recover.js";
 export { DataProblem, type Storage } from "./storage.js";
 export { StoredService } from "./stored-service.js";

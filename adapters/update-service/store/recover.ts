@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { type Diagnostic, MILLISECOND, type Micros } from "../../../core/kernel/index.js";
-import { type ServerState, updateServer } from "../../../core/operate/update-server/index.js";
+import { updateServer } from "../../../core/operate/update-server/index.js";
 import { SERVICE_PROGRAM } from "../../../core/view/index.js";
 import { type FilePlace, type LogReader, logProblem } from "../../files/orlog/index.js";
 import type { Rederiver } from "../../live/index.js";
@@ -135,13 +135,6 @@ export function provenanceOf(archive: Archive): "original" | "copy" | "unknown" 
     return archive.isAt(file, place) ? "original" : "copy";
   }
   return "unknown";
-}
-
-/** Reads the state of a service, which may be running, and the time of its last record. Null if there is none. @throws DataProblem */
-export function readServiceState(
-  path: string,
-): { readonly state: ServerState; readonly at: Micros } | null {
-  return recover(new DataFolder(path));
 }
 
 /** Returns what checks one file of a service's log; null if the file needs a snapshot that is not in its place. */

@@ -26,8 +26,9 @@ import {
 import { course } from "../../../core/operate/update-server/testing/course.js";
 import { byAda, FLATCAR, omaha } from "../../../core/operate/update-server/testing/questions.js";
 import { openLog } from "../../files/orlog/index.js";
+import { readServiceState } from "../testing/read-state.js";
 import { DataFolder } from "./folder.js";
-import { copyData, FolderStorage, readServiceState, rederiverFor, StoredService } from "./index.js";
+import { copyData, FolderStorage, rederiverFor, StoredService } from "./index.js";
 import { firstSnapshot } from "./recover.js";
 import { encodeSnapshot, readSnapshot } from "./snapshot.js";
 import { accept } from "./storage.js";

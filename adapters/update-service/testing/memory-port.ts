@@ -3,11 +3,11 @@ import { type Micros, stepInPlace } from "../../../core/kernel/index.js";
 import {
   type Answer,
   type Question,
-  type ServerConfig,
   type ServerFact,
   type ServerStimulus,
   updateServer,
 } from "../../../core/operate/update-server/index.js";
+import type { ServerConfig } from "../../../core/operate/update-server/state.js";
 import { type ServicePort, withZone, type ZoneLookup } from "../port.js";
 
 export interface MemoryPort extends ServicePort {

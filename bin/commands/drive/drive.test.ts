@@ -11,16 +11,12 @@ import {
   packRoutine,
   Recorder,
   type RunningMachine,
-  rederive,
 } from "../../../adapters/live/index.js";
-import {
-  EtcdShadow,
-  FleetPerformer,
-  type SystemdPort,
-  SystemdShadow,
-  withChanges,
-} from "../../../adapters/twin/fleet/index.js";
+import { rederive } from "../../../adapters/live/testing/rederive.js";
+import { EtcdShadow, SystemdShadow, withChanges } from "../../../adapters/twin/fleet/index.js";
 import { DriveOutcome } from "../../../adapters/twin/fleet/outcome.js";
+import { FleetPerformer } from "../../../adapters/twin/fleet/perform.js";
+import type { SystemdPort } from "../../../adapters/twin/fleet/ports.js";
 import { isRoutine } from "../../../adapters/twin/fleet/routine.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import {
@@ -107,7 +103,7 @@ function verified(path: string) {
   if (!opened.ok) throw new Error(`cannot open ${path}`);
   const records = [...opened.value.records()];
   opened.value.close();
-  return { ...rederive(opened.value.header, records), kinds: records.map(({ kind }) => kind) };
+  return { ...rederive(records), kinds: records.map(({ kind }) => kind) };
 }
 
 test("packing makes the log of an idle cluster ten times smaller, and verify finds every record", async () => {

@@ -5,7 +5,7 @@ import type { SettledLogs } from "../../../adapters/explain/import/index.js";
 import { logFiles, logTail } from "../../../adapters/explain/replay/index.js";
 import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import type { LogHeader, Micros } from "../../../core/kernel/index.js";
-import { type LogFiles, openReplayWithFiles } from "../../../viz/tui/index.js";
+import { type LogFiles, openReplay } from "../../../viz/tui/index.js";
 import { wholeNumber } from "../../flags/option-table.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
@@ -117,7 +117,7 @@ async function replay(
   if (service !== null) {
     const timeline = service.timeline(null, start?.startsWith("#") ? Number(start.slice(1)) : null);
     const tail = flags.follow === true && { tail: service };
-    await openReplayWithFiles(
+    await openReplay(
       { timeline },
       { ...shown, ...startAtTime(service.header, place), ...tail, path, notes: openNotes(paths) },
     );
@@ -142,7 +142,7 @@ async function replay(
     if (flags.follow === true)
       command.error("error: option '-f, --follow' applies only to logs that Orrery writes");
     const stdin = paths.includes("-") ? keyboard() : null;
-    await openReplayWithFiles(isCut ? logsUpTo(real, whole ?? real.header, place) : real, {
+    await openReplay(isCut ? logsUpTo(real, whole ?? real.header, place) : real, {
       ...shown,
       ...startAtTime(whole ?? real.header, place),
       ...pathToShow(paths, flags),
@@ -159,7 +159,7 @@ async function replay(
     const notes = noNotes(
       `a scenario has no log; write one with ${commandLine("run", path, "--out", "FILE")}`,
     );
-    await openReplayWithFiles({ timeline }, { ...shown, notes });
+    await openReplay({ timeline }, { ...shown, notes });
     return;
   }
   const { timeline, status } = openTimeline(path);
@@ -169,7 +169,7 @@ async function replay(
   const follows = flags.follow === true && status?.kind === "truncated";
   const tail = follows ? logTail(openLogFile(path), status) : null;
   const notice = follows || status === null ? "" : NOTICES[status.kind];
-  await openReplayWithFiles(
+  await openReplay(
     { timeline },
     {
       ...shown,

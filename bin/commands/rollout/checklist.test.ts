@@ -3,13 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  checklistOf,
-  correctSteps,
-  type Evidence,
-  type Examined,
-  isInTheWay,
-} from "../../../adapters/twin/checklist/index.js";
+import type { Evidence, Examined } from "../../../adapters/twin/checklist/evidence.js";
+import { checklistOf, correctSteps, isInTheWay } from "../../../adapters/twin/checklist/index.js";
 import { readPremises } from "../../../adapters/twin/steps/index.js";
 import { DEFAULT_DRIVER_POLICY, type Note } from "../../../core/operate/rollout/index.js";
 import { enforce } from "./checklist.js";

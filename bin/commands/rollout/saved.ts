@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
 import type { RehearsedTime } from "../../../core/checks/compare/index.js";
+import { parseJson } from "../../../core/kernel/index.js";
 import type { RolloutConfig } from "../../../core/operate/rollout/index.js";
 import { textOfBytes } from "../../../core/text/words/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
@@ -76,9 +77,5 @@ export function readSaved(path: string, subject: Subject): z.output<typeof schem
 }
 
 function parse(text: string): z.output<typeof schema> | null {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return schema.safeParse(parseJson(text)).data ?? null;
 }

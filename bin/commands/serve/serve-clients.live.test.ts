@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { EtcdGrpcClient } from "../../../adapters/clients/etcd/index.js";
+import { EtcdGrpcClient } from "../../../adapters/clients/etcd/testing/grpc-client.js";
 import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
 import { IS_FULL } from "../../../core/kernel/testing/sample.js";

@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { EtcdGrpcClient } from "../../../adapters/clients/etcd/index.js";
+import { EtcdGrpcClient } from "../../../adapters/clients/etcd/testing/grpc-client.js";
 import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
 import { Control } from "../../../adapters/serve/cluster/control.js";

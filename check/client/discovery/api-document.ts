@@ -1,6 +1,7 @@
 /** Reads an OpenAPI document, together with the files that its references name. */
 import { posix } from "node:path";
 import { parseDocument } from "yaml";
+import { decodedPart } from "../../../core/text/words/index.js";
 
 /** Gives the text at a place that is relative to the document's folder; undefined if there is none. */
 type Load = (place: string) => Promise<string | undefined>;
@@ -22,14 +23,6 @@ export function parseApi(given: string): { document: unknown; mistake?: string |
   const yaml = parseDocument(text, { logLevel: "silent", merge: true });
   const mistake = yaml.errors[0]?.message.replace(/:?\n.*/s, "");
   return { document: yaml.toJS({ maxAliasCount: ALIASES_MAX }), mistake };
-}
-
-export function decodedPart(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return part;
-  }
 }
 
 /** Each object with a reference, once. Aliases of YAML can form cycles. */

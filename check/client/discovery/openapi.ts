@@ -1,5 +1,7 @@
 /** Proposes the writes of an OpenAPI or Swagger document. The server has sent it, so nothing about its form is assumed. */
-import { decodedPart } from "./api-document.js";
+
+import { decodedPart } from "../../../core/text/words/index.js";
+import { isFields } from "../../../core/view/index.js";
 import { type Proposal, sampleOf } from "./proposal.js";
 
 /** Where frameworks serve theirs. */
@@ -17,9 +19,6 @@ const PAGE_SIZE = /^(?:limit|size|per_?page|page_?size)$/i;
 type Node = Readonly<Record<string, unknown>>;
 
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
-
-const isObject = (value: unknown): value is Node =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Follows references, but only within the document. A cycle gives an empty node. */
 function resolved(api: Node, given: unknown): Node {
@@ -44,7 +43,7 @@ function merged(api: Node, given: unknown, depth: number): Node {
   const { allOf, ...own } = resolved(api, given);
   if (allOf === undefined || depth > DEPTH_MAX) return own;
   const parts = [...listOf(allOf).map((part) => merged(api, part, depth + 1)), own];
-  const properties = parts.map((part) => part.properties).filter(isObject);
+  const properties = parts.map((part) => part.properties).filter(isFields);
   return {
     ...Object.assign({}, ...parts),
     ...(properties.length > 0 && { properties: Object.assign({}, ...properties) }),
@@ -126,7 +125,7 @@ function partFor(
       /^"\{value\}x*"$|^\{.*\{value\}/.test(JSON.stringify(sample) ?? "") && !/^_?id$/.test(key);
     return isText || isRequired ? [[key, sample]] : [];
   });
-  return Object.assign({}, ...samples.filter(isObject), Object.fromEntries(fields));
+  return Object.assign({}, ...samples.filter(isFields), Object.fromEntries(fields));
 }
 
 function baseOf({ basePath, servers }: Node): string {
@@ -200,7 +199,7 @@ export function operationsOf(document: unknown): Operation[] {
   const { api, paths } = pathsOf(document);
   return paths.flatMap(([path, { parameters: shared, ...item }]) =>
     Object.entries(item).flatMap(([method, operation]) => {
-      if (!isObject(operation) || !/^\/\S*$/.test(path)) return [];
+      if (!isFields(operation) || !/^\/\S*$/.test(path)) return [];
       const { parameters, hasBody, schema, encoding, needsMultipart } = inputOf(
         api,
         operation,
@@ -236,7 +235,7 @@ export function operationsOf(document: unknown): Operation[] {
 /** The paths that have no operation, as when their reference leads nowhere. */
 export const emptyPathsOf = (document: unknown): string[] =>
   pathsOf(document).paths.flatMap(([path, item]) =>
-    path.startsWith("/") && !Object.values(item).some(isObject) ? path : [],
+    path.startsWith("/") && !Object.values(item).some(isFields) ? path : [],
   );
 
 export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
@@ -249,7 +248,7 @@ export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
     const fields = JSON.stringify(withExamples)?.includes("{value}")
       ? withExamples
       : sampleFor(api, schema, "", { usesExamples: false });
-    if (!isObject(fields)) return [];
+    if (!isFields(fields)) return [];
     const size = listOf(Object(get).parameters)
       .map((each) => resolved(api, each))
       .find(({ name }) => PAGE_SIZE.test(`${name}`));

@@ -1,4 +1,6 @@
 /** Names the route of a request. A name has no id, so it stays the same from one check to the next. */
+
+import { decodedPart } from "../../../core/text/words/index.js";
 import type { Call } from "../recording/index.js";
 
 const ID = /^\d+$|\d{3}|^[\da-f-]{16,}$/i;
@@ -10,14 +12,6 @@ const SECRET = /pass|token|secret|key|auth|csrf|nonce/i;
 const WORD = /^[a-z][a-z_./:-]{0,59}$/i;
 
 type Request = Pick<Call, "method" | "url" | "body">;
-
-function decoded(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return part;
-  }
-}
 
 /**
  * @param templates - the paths of an OpenAPI document
@@ -36,7 +30,7 @@ export function routeOf(
     .filter((each) => fits(each.split("/")))
     .sort((a, b) => a.split("{").length - b.split("{").length);
   const guessed = parts.map((part, i) =>
-    ID.test(part) || (i > 1 && part !== "" && stored.has(decoded(part))) ? "{id}" : part,
+    ID.test(part) || (i > 1 && part !== "" && stored.has(decodedPart(part))) ? "{id}" : part,
   );
   const field = GRAPHQL_FIELD.exec(body.toString("utf8", 0, 2000))?.[1];
   return `${method} ${template ?? guessed.join("/")}${field === undefined ? "" : ` ${field}`}`;

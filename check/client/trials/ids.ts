@@ -1,4 +1,6 @@
 /** Finds the id of what a request has made, although its reply was lost. */
+
+import { parseJson } from "../../../core/kernel/index.js";
 import { valueIn } from "../names.js";
 import { executionsIn, type Look } from "./views/index.js";
 
@@ -7,12 +9,7 @@ const IDS_AHEAD = 3;
 
 /** The field of the outermost item of a JSON list that has the words of this execution only. */
 export function idInList({ reply, execution }: Look, name: string): string | undefined {
-  const queue: unknown[] = [];
-  try {
-    queue.push(JSON.parse(reply.body));
-  } catch {
-    return undefined;
-  }
+  const queue = [parseJson(reply.body)];
   for (const value of queue) {
     if (typeof value !== "object" || value === null) continue;
     const text = JSON.stringify(value);

@@ -1,6 +1,7 @@
 /** The values that a request sends, whatever their encoding. */
 import { isUtf8 } from "node:buffer";
 import { unescape as percentDecoded } from "node:querystring";
+import { parseJson } from "../../../core/kernel/index.js";
 import { inUrl } from "../names.js";
 import type { Call } from "../recording/index.js";
 
@@ -55,21 +56,13 @@ function changeParts(body: Buffer, boundary: string, change: ChangeOf): Buffer {
   return Buffer.from(parts.join(`\r\n--${boundary}`), "latin1");
 }
 
-function isJson(text: string): boolean {
-  try {
-    return typeof JSON.parse(text) === "object";
-  } catch {
-    return false;
-  }
-}
-
 /** The text decides, and not its content type, because `curl -d` calls everything a form. */
 function changeBody({ body, headers }: Request, change: ChangeOf): Buffer {
   const boundary = /boundary="?([^";]+)/.exec(headers["content-type"] ?? "")?.[1];
   if (boundary !== undefined) return changeParts(body, boundary, change);
   if (body.length === 0 || !isUtf8(body)) return body;
   const text = body.toString();
-  if (isJson(text)) return Buffer.from(changeJson(text, change));
+  if (typeof parseJson(text) === "object") return Buffer.from(changeJson(text, change));
   return Buffer.from(/^[^\s=]+=/.test(text) ? changePairs(text, change) : change("body", text));
 }
 

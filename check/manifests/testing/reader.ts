@@ -3,7 +3,7 @@ import { afterAll, beforeAll, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
-import { API_PROGRAMS } from "../../../sim/scenario/index.js";
+import { API_PROGRAMS } from "../../../sim/scenario/api-programs.js";
 import { type ManifestOptions, type Manifests, readManifests } from "../read.js";
 import { textOf } from "./objects.js";
 

@@ -1,14 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../kernel/testing/sample.js";
-import {
-  type CheckOptions,
-  casRegister,
-  checkLinearizable,
-  type History,
-  type Model,
-  register,
-} from "./index.js";
+import type { CheckOptions } from "./check.js";
+import { casRegister, checkLinearizable, type History, type Model, register } from "./index.js";
 import { etcdModel } from "./testing/etcd.js";
 import {
   anyHistory,

@@ -1,4 +1,4 @@
-import { unreachable } from "../../kernel/index.js";
+import { ascending, unreachable } from "../../kernel/index.js";
 import type { KeyValue, LeaseId, OpResponse, Revision, V3Result } from "../../models/etcd/index.js";
 import {
   type Change,
@@ -180,7 +180,7 @@ function holds(keys: ReadonlyMap<string, KeyValue>, compare: StoreCompare): bool
   const { target, result } = compare;
   const kv = keys.get(compare.key) ?? null;
   if (target.field === "value") {
-    return kv !== null && ordered(signOf(kv.value, target.operand), result);
+    return kv !== null && ordered(ascending(kv.value, target.operand), result);
   }
   const number =
     kv === null
@@ -190,11 +190,7 @@ function holds(keys: ReadonlyMap<string, KeyValue>, compare: StoreCompare): bool
         : target.field === "create"
           ? kv.createRevision
           : kv.modRevision;
-  return ordered(signOf(number, target.operand), result);
-}
-
-function signOf<T extends string | number>(left: T, right: T): number {
-  return left < right ? -1 : left > right ? 1 : 0;
+  return ordered(ascending(number, target.operand), result);
 }
 
 function ordered(sign: number, result: StoreCompare["result"]): boolean {

@@ -1,8 +1,7 @@
+import { baseName } from "../../text/words/index.js";
 import type { DaemonKind } from "../context.js";
 import { startProgram, USER_PROGRAM } from "../program-command.js";
 import { DAEMONS } from "./table.js";
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Executables that run the JavaScript file that follows. */
 const LAUNCHERS: ReadonlySet<string> = new Set(["node", "nodejs", "env", "tsx"]);

@@ -7,6 +7,7 @@ import {
   stepInPlace,
 } from "../../kernel/index.js";
 import { discoveryRegistry, type RegistryEffect } from "../../models/discovery/index.js";
+import { hostMachine } from "../host.js";
 import {
   createHost,
   type HostConfig,
@@ -14,7 +15,6 @@ import {
   type HostFact,
   type HostState,
   type HostStimulus,
-  hostMachine,
   type Packet,
 } from "../index.js";
 

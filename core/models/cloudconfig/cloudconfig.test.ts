@@ -1,21 +1,21 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs, sampled } from "../../kernel/testing/sample.js";
+import { applySteps } from "./apply.js";
+import type { CloudConfig } from "./config.js";
 import { gunzip } from "./gzip.js";
 import {
-  applySteps,
-  type CloudConfig,
   checkUpdate,
   decodeContent,
-  formatEntry,
   parseCloudConfig,
-  renderUpdateConf,
   substitute,
   userDataSteps,
   validateCloudConfig,
 } from "./index.js";
 import { canonicalIp } from "./ip.js";
 import { formatFloat, resolvePlain } from "./scalar.js";
+import { formatEntry } from "./testing/format-entry.js";
+import { renderUpdateConf } from "./update-conf.js";
 import { isRequestUri } from "./uri.js";
 import { directoryOf } from "./validate.js";
 

@@ -13,8 +13,8 @@
  * }
  * ```
  */
+
 export { applySteps } from "./apply.js";
-export type { CloudConfig } from "./config.js";
 export { decodeContent } from "./content.js";
 export { lineBeyondDepth } from "./depth.js";
 export { foreignFormat, formerFormat, otherFormat } from "./format.js";
@@ -22,11 +22,7 @@ export { gunzip } from "./gzip.js";
 export { CLOUD_CONFIG_MAX_CHARS, parseCloudConfig } from "./parse.js";
 export { resolvePlain } from "./scalar.js";
 export type { FileToWrite, Step } from "./step.js";
-export {
-  substitute,
-  VARIABLES,
-  type Variable,
-} from "./substitute.js";
+export { substitute, VARIABLES, type Variable } from "./substitute.js";
 export {
   embeddedUnits,
   findTraps,
@@ -34,9 +30,5 @@ export {
 export { checkUpdate, renderUpdateConf } from "./update-conf.js";
 export { userDataSteps } from "./userdata.js";
 export { fromUtf8, utf8 } from "./utf8.js";
-export {
-  classifyUserData,
-  formatEntry,
-  validateCloudConfig,
-} from "./validate.js";
+export { classifyUserData, validateCloudConfig } from "./validate.js";
 export { readYaml, YamlError, type YamlNode, type YamlTree } from "./yaml.js";

@@ -1,3 +1,4 @@
+import { countWhile } from "../../kernel/index.js";
 import { type Strong, type Weak, zeroOf } from "./decode.js";
 import type { Scalar } from "./scalar.js";
 import type { Schema } from "./schema.js";
@@ -67,14 +68,8 @@ export class Lines {
 }
 
 function firstFrom(sorted: readonly number[], from: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] ?? 0) < from) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low] ?? Number.POSITIVE_INFINITY;
+  const place = countWhile(sorted.length, (i) => (sorted[i] ?? 0) < from);
+  return sorted[place] ?? Number.POSITIVE_INFINITY;
 }
 
 const lineNumber = (index: number) => (index === Number.POSITIVE_INFINITY ? 0 : index + 1);

@@ -1,3 +1,4 @@
+import { baseName } from "../../text/words/index.js";
 import { applySteps, isNetwork } from "./apply.js";
 import type { CloudConfig, Unit } from "./config.js";
 import { decodeContent } from "./content.js";
@@ -96,8 +97,6 @@ function scriptTraps(text: string): readonly TrapFinding[] {
     : "/bin/bash runs the file, whatever its first line says. Start the program from a bash script.";
   return [{ trap: "script-interpreter", line: 1, severity: "warning", found: first, advice }];
 }
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /**
  * Returns the unit files and drop-ins of a cloud-config, with the lines where they begin. Files under

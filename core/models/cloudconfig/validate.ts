@@ -39,11 +39,6 @@ export interface Report {
   readonly failed: string | null;
 }
 
-/** Formats an entry as it is printed: `line N: <severity>: <message>`. */
-export function formatEntry(entry: Entry): string {
-  return `line ${entry.line}: ${entry.severity}: ${entry.message}`;
-}
-
 /** Returns the kind of user-data (config/config.go, script.go, ignition.go). */
 export function classifyUserData(text: string): UserDataKind {
   if (text === "") return "empty";

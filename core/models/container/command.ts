@@ -1,4 +1,5 @@
 import { MILLISECOND, type Micros, SECOND } from "../../kernel/index.js";
+import { baseName } from "../../text/words/index.js";
 import type { ContainerProcess } from "./image.js";
 
 /** Time that a short program takes. */
@@ -57,8 +58,6 @@ function scriptProcess(script: string, image: ContainerProcess): ContainerProces
 
 const exitStatus = ([program, status = "0"]: readonly string[]): string =>
   program === "exit" && /^\d+$/.test(status) ? status : "0";
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 function ends(image: ContainerProcess, after: Micros = MOMENT, code = 0): ContainerProcess {
   return { ...image, exits: { after: [after, after], code } };

@@ -1,5 +1,5 @@
 /** The flags of `docker run` and `podman run` for an image whose code really runs. See docker-run(1) and podman-run(1). */
-import { type Micros, SECOND } from "../../kernel/index.js";
+import { type Micros, parseJson, SECOND } from "../../kernel/index.js";
 
 export type Flags = ReadonlyMap<string, readonly string[]>;
 
@@ -169,12 +169,8 @@ function settingsOf(reader: Reader): Launch["settings"] {
 
 /** podman also takes a JSON array. */
 function wordsOf(entrypoint: string): string[] {
-  try {
-    const words: unknown = JSON.parse(entrypoint);
-    return Array.isArray(words) ? words.map(String) : [entrypoint];
-  } catch {
-    return [entrypoint];
-  }
+  const words = parseJson(entrypoint);
+  return Array.isArray(words) ? words.map(String) : [entrypoint];
 }
 
 function mountsOf(reader: Reader, client: Client): Mount[] {

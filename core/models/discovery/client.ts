@@ -1,4 +1,5 @@
 import { type Machine, type Micros, type Out, SECOND, unreachable } from "../../kernel/index.js";
+import { baseName } from "../../text/words/index.js";
 import type { V2Node, V2Request } from "../etcd/index.js";
 import type {
   DiscoveredPeer,
@@ -195,8 +196,6 @@ function onList(state: DiscoveryState, directory: V2Node, index: number, out: Si
   state.watchIndex = index + 1;
   waitForMembers(state, out);
 }
-
-const baseName = (key: string) => key.slice(key.lastIndexOf("/") + 1);
 
 function addFound(
   state: DiscoveryState,

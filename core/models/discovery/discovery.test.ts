@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, type Micros, SECOND, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import {
-  type DiscoveryClientConfig,
   type DiscoveryEffect,
   type DiscoveryFact,
   type DiscoveryReply,
@@ -12,6 +11,7 @@ import {
   discoveryRegistry,
   type RegistryState,
 } from "./index.js";
+import type { DiscoveryClientConfig } from "./types.js";
 
 /** A registry and members that talk to it without delay. Members are numbered in the order they start. */
 class Bootstrap {

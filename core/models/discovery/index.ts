@@ -15,7 +15,6 @@ export {
 export { discoveryRegistry, type RegistryEffect, type RegistryState } from "./registry.js";
 export type {
   DiscoveredPeer,
-  DiscoveryClientConfig,
   DiscoveryEffect,
   DiscoveryFact,
   DiscoveryReply,

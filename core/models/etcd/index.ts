@@ -113,7 +113,6 @@ export {
   type BackendRow,
   backupOf,
   bucketsOf,
-  contentOf,
   memberByRaftId,
   memberIdOf,
   pendingWrites,

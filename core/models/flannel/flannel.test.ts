@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND } from "../../kernel/index.js";
 import type { EtcdReply, V2Node, V2Request } from "../etcd/index.js";
+import type { FlannelConfig } from "./flanneld.js";
 import {
-  type FlannelConfig,
   type FlannelEffect,
   type FlannelFact,
   type FlannelState,

@@ -1,3 +1,5 @@
+import { parseJson } from "../../kernel/index.js";
+
 /** A network such as 10.1.0.0/16; `ip` is a 32-bit number. */
 export interface Network {
   readonly ip: number;
@@ -79,10 +81,6 @@ export function showNetwork({ ip, length }: Network, separator = "/"): string {
 }
 
 function jsonObject(text: string): Readonly<Record<string, unknown>> | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? { ...value } : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(text);
+  return typeof value === "object" && value !== null ? { ...value } : null;
 }

@@ -1,3 +1,4 @@
+import { parseJson } from "../../kernel/index.js";
 import { utf8 } from "../cloudconfig/index.js";
 import type { Clevis, Disk, Filesystem, Luks, Partition, Raid, Tang } from "./config.js";
 import type { Rules } from "./shapes.js";
@@ -130,11 +131,8 @@ export const DISK_RULES: Rules<number> = {
       "url",
     );
     error(!thumbprint && "thumbprint is required", "thumbprint");
-    try {
-      if (advertisement) JSON.parse(advertisement);
-    } catch {
+    if (advertisement && parseJson(advertisement) === undefined)
       error("advertisement is not valid JSON", "advertisement");
-    }
   },
 };
 

@@ -110,6 +110,7 @@ export { chooseNode } from "./scheduler.js";
 export {
   barringTaint,
   CORDON,
+  covers,
   parseSelector,
   selectorOf,
   selects,

@@ -20,14 +20,8 @@
  */
 export type { Ready } from "./batch.js";
 export { type Changed, enterJoint, leaveJoint, simpleChange } from "./changer.js";
-export {
-  type ConfChange,
-  type ConfChangeSingle,
-  type ConfChangeTransition,
-  type ConfChangeType,
-  type ConfChangeV1,
-  changesOf,
-} from "./conf-change.js";
+export type { ConfChange, ConfChangeType, ConfChangeV1 } from "./conf-change.js";
+export { type ConfChangeSingle, type ConfChangeTransition, changesOf } from "./conf-change.js";
 export type { RaftConfig } from "./config.js";
 export {
   confChangeEntry,
@@ -39,18 +33,14 @@ export {
   proposedEntry,
   type Snapshot,
 } from "./entry.js";
-export {
-  RaftPanic,
-  STEP_ERROR_TEXT,
-  STORAGE_ERROR_TEXT,
-  type StepError,
-} from "./errors.js";
+export { RaftPanic, STEP_ERROR_TEXT, STORAGE_ERROR_TEXT, type StepError } from "./errors.js";
 export type { ConfChangeRefusal, RaftFact } from "./facts.js";
 export { GroupHistory, type PastViolation, RAFT_INVARIANTS } from "./invariant-history.js";
 export { firstIndex, lastIndex, type RaftLog, termAt } from "./log.js";
 export type { Message } from "./message.js";
 export type { RawNode } from "./node.js";
-export { type Progress, type ProgressState, type ProgressView, progressView } from "./progress.js";
+export type { Progress } from "./progress.js";
+export { type ProgressState, type ProgressView, progressView } from "./progress.js";
 export { isIdle, receiveQuietly, tickQuietly } from "./quiet.js";
 export {
   INFINITE_INDEX,
@@ -87,9 +77,7 @@ export {
   createSnapshot,
   type MemoryStorage,
   setHardState,
-  storageEntries,
   storageFirstIndex,
-  storageTerm,
 } from "./storage.js";
 export { traceJson } from "./trace.js";
 export type { TraceEvent } from "./trace-event.js";

@@ -8,12 +8,12 @@ import {
   createRawNode,
   type Entry,
   GroupHistory,
-  NO_LIMIT,
   type RaftId,
   ready,
 } from "./index.js";
 import { createGroup, type Group, memberOf, type Node, perform, settle } from "./testing/group.js";
 import { checkInvariants, type Replica } from "./testing/invariants.js";
+import { NO_LIMIT } from "./types.js";
 
 /** Three members, of which 1 leads in term 1, with four applied entries after the snapshot at 1. */
 function healthy(): Group {

@@ -1,32 +1,31 @@
 import { expect, test } from "vitest";
 import { createGenerator } from "../../kernel/index.js";
+import type { RaftConfig } from "./config.js";
+import { confChangeOf } from "./entry.js";
 import {
   advance,
   bootstrap,
   campaign,
   confChangeEntry,
-  confChangeOf,
   createMemoryStorage,
   createRawNode,
   type Entry,
   entrySize,
   hasReady,
   lastIndex,
-  NO_LIMIT,
   propose,
   proposedEntry,
   proposeEntries,
-  type RaftConfig,
   type RaftFact,
   RaftPanic,
   type RawNode,
   ready,
   reportUnreachable,
   step,
-  storageEntries,
 } from "./index.js";
 import { addInflight, createInflights, freeInflights, inflightsFull } from "./inflights.js";
 import { blankMessage } from "./message.js";
+import { storageEntries } from "./storage.js";
 import {
   crash,
   createGroup,
@@ -44,6 +43,7 @@ import {
   type Wire,
 } from "./testing/group.js";
 import { status } from "./testing/status.js";
+import { NO_LIMIT } from "./types.js";
 
 const BASE: GroupOptions["config"] = {
   electionTick: 10,

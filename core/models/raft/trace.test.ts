@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { createGenerator } from "../../kernel/index.js";
+import type { RaftConfig } from "./config.js";
 import {
   campaign,
   createMemoryStorage,
   createRawNode,
-  type RaftConfig,
   type RaftFact,
   type TraceEvent,
   traceJson,

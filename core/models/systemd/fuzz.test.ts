@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import { runs, sampled } from "../../kernel/testing/sample.js";
 import { readConfig } from "./config/index.js";
-import { type SystemdStimulus, systemd, type UnitFile } from "./index.js";
+import { type SystemdStimulus, systemd } from "./index.js";
 import { service } from "./testing/host.js";
 import {
   expandSpecifiers,
@@ -12,6 +12,7 @@ import {
   parseUnitFile,
   parseUnitName,
 } from "./unitfile/index.js";
+import type { UnitFile } from "./unitfile/parse.js";
 import { parseEnvironmentFile, parseSpan, splitWords } from "./unitfile/value.js";
 
 const GOOD = `[Unit]

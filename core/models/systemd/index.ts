@@ -19,14 +19,8 @@
  * bottom: `unitfile` (syntax), `config` (settings), `state`, `unit` (what each type does), `job`.
  */
 
-export {
-  DEPENDENCIES,
-  type EmergencyAction,
-  type HostAction,
-  type JobMode,
-  type KillSignal,
-  readConfig,
-} from "./config/index.js";
+export type { HostAction, JobMode, KillSignal } from "./config/index.js";
+export { DEPENDENCIES, readConfig } from "./config/index.js";
 export { diagnoseUnit, type UnitDiagnosis, type UnitFault, type UnitFinding } from "./diagnose.js";
 export { systemd } from "./manager.js";
 export {
@@ -55,7 +49,6 @@ export {
   BASE_UNITS,
   directivesOf,
   FOREVER,
-  formatCalendar,
   isUtc,
   nextElapse,
   parseCalendar,
@@ -64,7 +57,6 @@ export {
   parseSpan,
   parseUnitFile,
   parseUnitName,
-  type UnitFile,
   type UnitName,
   type UnitOption,
   unescapeName,

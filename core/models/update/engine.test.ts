@@ -10,11 +10,10 @@ import {
   stepInPlace,
 } from "../../kernel/index.js";
 import { runs } from "../../kernel/testing/sample.js";
+import type { UpdateConfig } from "./engine-state.js";
 import {
   applySlotFlags,
-  beginSlotWrite,
   copySlots,
-  finishSlotWrite,
   installedSlots,
   isEligible,
   nextBoot,
@@ -26,13 +25,13 @@ import {
   type SlotName,
   type Slots,
   UPDATE_ENGINE_SLOTS,
-  type UpdateConfig,
   type UpdateEffect,
   type UpdateFact,
   type UpdateState,
   type UpdateStimulus,
   updateEngine,
 } from "./index.js";
+import { beginSlotWrite, finishSlotWrite } from "./slots.js";
 import { engineConfig } from "./testing/world.js";
 
 const MANIFEST: OmahaManifest = {

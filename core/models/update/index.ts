@@ -19,15 +19,10 @@
 
 export type { HaltCause, Wave } from "../../rules/policy/index.js";
 export {
-  durationToStartNs,
-  nextPeriod,
-  type Period,
   parseWindow,
   previousPeriod,
   type RebootWindow,
-  UTC,
   UTC_TABLE,
-  type Zone,
   type ZoneTable,
   zoneOf,
 } from "../../rules/policy/index.js";
@@ -37,7 +32,6 @@ export * as bottlerocket from "./bottlerocket/index.js";
 export { updateEngine } from "./engine.js";
 export type {
   PayloadVerdict,
-  UpdateConfig,
   UpdateEffect,
   UpdateFact,
   UpdateState,
@@ -52,7 +46,6 @@ export {
 } from "./locksmithctl.js";
 export { locksmithd } from "./locksmithd.js";
 export type {
-  LocksmithConfig,
   LocksmithEffect,
   LocksmithFact,
   LocksmithState,
@@ -84,7 +77,6 @@ export {
 } from "./reboot-method.js";
 export {
   type RollingConfig,
-  type RollingEffect,
   type RollingState,
   type RollingStimulus,
   rollingReboots,
@@ -98,12 +90,9 @@ export {
 export {
   HOLDER_DOES_NOT_EXIST,
   HOLDER_EXISTS,
-  lock,
-  NEW_SEMAPHORE,
   type Semaphore,
   semaphoreKey,
   setMax,
-  unlock,
 } from "./semaphore.js";
 export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
 export { updateStats, viewGroup } from "./service/counts.js";
@@ -143,7 +132,6 @@ export type {
   Application,
   DenialReason,
   Dialect,
-  Following,
   Group,
   Instance,
   InstanceStatus,
@@ -177,25 +165,19 @@ export {
   slotWith,
 } from "./slot-rules.js";
 export {
-  addFlags,
   applySlotFlags,
-  beginSlotWrite,
   clearFlags,
   copySlots,
-  finishSlotWrite,
   installedSlots,
   isEligible,
   otherSlot,
   prioritize,
   SLOT_ORDER,
   type Slot,
-  type SlotFlags,
   type SlotName,
   type Slots,
-  type SlotVariant,
   type SlotView,
   UPDATE_ENGINE_SLOTS,
   viewSlots,
 } from "./slots.js";
-export { compareUtf8 } from "./utf8.js";
 export * as zincati from "./zincati/index.js";

@@ -5,17 +5,17 @@ import { runs } from "../../kernel/testing/sample.js";
 import type { EtcdReply, V2Request } from "../etcd/index.js";
 import {
   encodeSemaphore,
-  type LocksmithConfig,
   type LocksmithEffect,
   type LocksmithFact,
   type LocksmithState,
   type LocksmithStimulus,
   locksmithctl,
   locksmithd,
-  NEW_SEMAPHORE,
   readSemaphore,
   UTC_TABLE,
 } from "./index.js";
+import type { LocksmithConfig } from "./locksmithd-state.js";
+import { NEW_SEMAPHORE } from "./semaphore.js";
 
 const KEY = "/coreos.com/updateengine/rebootlock/semaphore";
 
@@ -381,13 +381,11 @@ test("an operator can unlock a dead host's permit, and lowering the maximum driv
   register.value = '{"semaphore":0,"max":2,"holders":["a","dead"]}';
   const run = (command: Parameters<typeof locksmithctl>[0]) => {
     const step = locksmithctl(command, "", register.answer({ op: "get", key: KEY }));
-    if (step.ok && step.request !== null) register.answer(step.request);
+    if (step.ok) register.answer(step.request);
     return step;
   };
-  expect(run({ command: "set-max", max: 1 })).toMatchObject({ output: "Old-Max: 2\nMax: 1\n" });
-  expect(run({ command: "status" })).toMatchObject({
-    output: "Available: -1\nMax: 1\n\nMACHINE ID\na\ndead\n",
-  });
+  expect(run({ command: "set-max", max: 1 }).ok).toBe(true);
+  expect(register.value).toBe('{"semaphore":-1,"max":1,"holders":["a","dead"]}');
   expect(run({ command: "unlock", holder: "dead" }).ok).toBe(true);
   expect(run({ command: "lock", holder: "b" })).toEqual({ ok: false, error: "semaphore is at 0" });
   expect(run({ command: "unlock", holder: "dead" })).toEqual({

@@ -3,12 +3,12 @@ import { HOUR, MINUTE, type Micros, SECOND, stepInPlace } from "../../kernel/ind
 import type { EtcdReply, V2Request } from "../etcd/index.js";
 import {
   encodeSemaphore,
-  type LocksmithConfig,
   type LocksmithState,
   type LocksmithStimulus,
   locksmithd,
   UTC_TABLE,
 } from "./index.js";
+import type { LocksmithConfig } from "./locksmithd-state.js";
 
 const BOOT: Micros = 30 * SECOND;
 /** An etcd member that comes back has to catch up before it counts for the quorum. */

@@ -1,25 +1,27 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { durationToStartNs } from "../../rules/policy/index.js";
+import { nextPeriod } from "../../rules/policy/window.js";
+import { UTC } from "../../rules/policy/zone.js";
 import {
-  compareUtf8,
   decodeSemaphore,
-  durationToStartNs,
   encodeSemaphore,
-  HOLDER_DOES_NOT_EXIST,
-  HOLDER_EXISTS,
-  lock,
-  NEW_SEMAPHORE,
-  nextPeriod,
   parseWindow,
   previousPeriod,
   type Semaphore,
   semaphoreKey,
-  setMax,
-  UTC,
-  unlock,
   type ZoneTable,
   zoneOf,
 } from "./index.js";
+import {
+  HOLDER_DOES_NOT_EXIST,
+  HOLDER_EXISTS,
+  lock,
+  NEW_SEMAPHORE,
+  setMax,
+  unlock,
+} from "./semaphore.js";
+import { compareUtf8 } from "./utf8.js";
 
 const HOUR_NS = 3_600_000_000_000;
 

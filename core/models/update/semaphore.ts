@@ -1,3 +1,4 @@
+import { countWhile } from "../../kernel/index.js";
 import { compareUtf8, utf8 } from "./utf8.js";
 
 /** The reboot semaphore of a group. `semaphore + holders == max` unless it was edited by hand. */
@@ -65,14 +66,7 @@ function changed(
  * binary search. In an unsorted list it may miss an existing holder.
  */
 export function searchHolders(holders: readonly string[], holder: string): number {
-  let low = 0;
-  let high = holders.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareUtf8(holders[middle] ?? "", holder) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countWhile(holders.length, (i) => compareUtf8(holders[i] ?? "", holder) < 0);
 }
 
 /**

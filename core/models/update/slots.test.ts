@@ -1,21 +1,18 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
-  addFlags,
   applySlotFlags,
-  beginSlotWrite,
   copySlots,
-  finishSlotWrite,
   installedSlots,
   isEligible,
   nextBoot,
   prioritize,
   SLOT_ORDER,
   type Slot,
-  type SlotFlags,
   type SlotName,
   type Slots,
 } from "./index.js";
+import { addFlags, beginSlotWrite, finishSlotWrite, type SlotFlags } from "./slots.js";
 import { decodeSlotFlags, encodeSlotFlags } from "./testing/gpt/index.js";
 
 const flags: fc.Arbitrary<SlotFlags> = fc.record({

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND } from "../../kernel/index.js";
-import { type SlotVariant, UPDATE_ENGINE_SLOTS } from "./index.js";
+import { UPDATE_ENGINE_SLOTS } from "./index.js";
+import type { SlotVariant } from "./slots.js";
 import { failuresOf, grantsOf, serviceConfig, World } from "./testing/world.js";
 
 const OLD = "4081.2.0";

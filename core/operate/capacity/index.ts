@@ -7,7 +7,7 @@
  * Pods are placed on a `Space`, which knows what is free and can undo. A `Ranking` keeps the scores of all hosts for one kind of
  * pods, and the packings (`fits.ts`, `fragmentation.ts`) say how well a host suits a pod.
  */
-export { capacityForecast, forecastParts } from "./capacity-forecast.js";
+export { capacityForecast } from "./capacity-forecast.js";
 export { Cluster } from "./cluster.js";
 export { findNodes, unpricedTypes } from "./find/index.js";
 export {

@@ -1,4 +1,5 @@
-import type { InventoryHost, PlacementRules, Taint, Toleration } from "./inventory.js";
+import { covers } from "../../models/kubernetes/index.js";
+import type { InventoryHost, PlacementRules, Taint } from "./inventory.js";
 
 /** Whether a host takes new pods with these rules, if it has room. */
 export function accepts(host: InventoryHost, rules: PlacementRules): boolean {
@@ -17,12 +18,4 @@ function hasLabels({ labels }: InventoryHost, rules: PlacementRules): boolean {
 /** Other hosts are only better than one with the effect `PreferNoSchedule`, so it never leaves a pod without a place. */
 function isHarmless(taint: Taint, { tolerates }: PlacementRules): boolean {
   return taint.effect === "PreferNoSchedule" || tolerates.some((each) => covers(each, taint));
-}
-
-function covers({ effect, key, value }: Toleration, taint: Taint): boolean {
-  return (
-    (key === "" || key === taint.key) &&
-    (value === null || value === taint.value) &&
-    (effect === null || effect === taint.effect)
-  );
 }

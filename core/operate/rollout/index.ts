@@ -54,7 +54,6 @@ export type {
   RolloutFact,
   RolloutStimulus,
   Step,
-  WaitReason,
 } from "./events.js";
 export { answerFromModel, POD_STAYS, unansweredNode } from "./node-model.js";
 export { afterFirstLook, type Preview, preview } from "./preview.js";
@@ -76,5 +75,5 @@ export {
 export { steeringOf } from "./steer.js";
 export { spareSlot } from "./steps.js";
 export { type Timetable, timetableOf } from "./timetable.js";
-export { waveOf, wavesStart } from "./turn.js";
+export { wavesStart } from "./turn.js";
 export { isLoginError, NOT_JUDGED } from "./unconfirmed.js";

@@ -88,10 +88,3 @@ export function turns(context: Omit<Context, "out">): (host: Tracked) => Turn {
   const turnOf = scheduleOf(context).schedule.turnsAt(context.now);
   return ({ name }) => turnOf(name);
 }
-
-/** The ordinal of the wave in which a host began; null if it hasn't, or no wave has a place for it. */
-export function waveOf(state: DriverState, host: Tracked): number | null {
-  if (host.status === null) return null;
-  // Hosts get their seats in the order in which they began, whatever the time is.
-  return scheduleOf({ state, now: 0 }).seats.get(host.name)?.ordinal ?? null;
-}

@@ -23,4 +23,4 @@ export {
   type RebootWindow,
   windowOpensAt,
 } from "./window.js";
-export { UTC, UTC_TABLE, type Zone, type ZoneTable, zoneOf } from "./zone.js";
+export { UTC_TABLE, type Zone, type ZoneTable, zoneOf } from "./zone.js";

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, expectTypeOf, test } from "vitest";
 import { MINUTE } from "../../kernel/index.js";
 import type { DenialReason } from "../../models/update/index.js";
-import type { WaitReason } from "../../operate/rollout/index.js";
+import type { WaitReason } from "../../operate/rollout/events.js";
 import { formatTime } from "../../text/words/index.js";
 import {
   loggedDenial,

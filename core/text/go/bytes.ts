@@ -121,7 +121,7 @@ export function fields(bytes: ByteText): ByteText[] {
   return bytes.split(SPACES).filter((part) => part !== "");
 }
 
-const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
+export const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 const ESCAPES = new Map([
   [0x07, "\\a"],
   [0x08, "\\b"],
@@ -144,11 +144,6 @@ export function quote(bytes: ByteText): string {
     at += size;
   }
   return `${text}"`;
-}
-
-/** Go's strconv.IsPrint, up to the Unicode version. */
-export function isPrintable(rune: number): boolean {
-  return PRINTABLE.test(String.fromCodePoint(rune));
 }
 
 /** Go's `%q` of a rune, with single quotes. */

@@ -14,7 +14,6 @@ export {
   encodeRune,
   fields,
   fromBytes,
-  isPrintable,
   isSpace,
   quote,
   quoteRune,

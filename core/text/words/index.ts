@@ -24,7 +24,16 @@ export {
   says,
   WAS,
 } from "./predicate.js";
-export { capitalised, counted, formatCount, plural, printable, shortened } from "./text.js";
+export {
+  baseName,
+  capitalised,
+  counted,
+  decodedPart,
+  formatCount,
+  plural,
+  printable,
+  shortened,
+} from "./text.js";
 export { exactDuration, formatDuration, formatTime, parseTime, roughDuration } from "./time.js";
 export { take, widthOf } from "./width.js";
 export { wording } from "./wording.js";

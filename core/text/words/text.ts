@@ -31,3 +31,17 @@ export function shortened(text: string, length: number): string {
   const head = Math.floor(length * 0.4);
   return text.length <= length ? text : `${text.slice(0, head)}…${text.slice(head + 1 - length)}`;
 }
+
+/** The part of a path or key after its last slash. */
+export function baseName(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}
+
+/** Decodes a part of a URL. A part with a broken escape stays as it is. */
+export function decodedPart(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}

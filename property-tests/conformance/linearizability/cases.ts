@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CheckOptions } from "../../../core/clients/linearizability/index.js";
 import {
-  type CheckOptions,
   type CheckResult,
   casRegister,
   checkLinearizable,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../adapters/explain/import/testing/import-texts.js";
 import { quorumOutages, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { importTexts } from "../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../adapters/explain/import/testing/import-texts.js";
 import { textsOf } from "../../../core/view/index.js";
 import { problemsIn, type Story, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";

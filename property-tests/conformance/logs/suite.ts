@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { importTexts } from "../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../adapters/explain/import/testing/import-texts.js";
 import { rebuild } from "../../../adapters/explain/rebuild/index.js";
 import { problemsIn, quorumOutages, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";

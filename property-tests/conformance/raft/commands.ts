@@ -1,7 +1,10 @@
+import type {
+  ConfChangeSingle,
+  ConfChangeTransition,
+  RaftConfig,
+} from "../../../core/models/raft/index.js";
 import {
   type ConfChange,
-  type ConfChangeSingle,
-  type ConfChangeTransition,
   type ConfChangeType,
   campaign,
   compact,
@@ -9,7 +12,6 @@ import {
   NO_LIMIT,
   propose,
   proposeConfChange,
-  type RaftConfig,
   type RaftId,
   reportUnreachable,
   type Snapshot,

@@ -1,3 +1,4 @@
+import type { ProgressState, ProgressView } from "../../../core/models/raft/index.js";
 import {
   APPEND_THREAD,
   APPLY_THREAD,
@@ -10,8 +11,6 @@ import {
   type HardState,
   type Message,
   NONE,
-  type ProgressState,
-  type ProgressView,
   type RaftId,
   type Ready,
   type Role,

@@ -1,4 +1,5 @@
 import { createGenerator, type Sink } from "../../../core/kernel/index.js";
+import type { RaftConfig } from "../../../core/models/raft/index.js";
 import {
   advance,
   append,
@@ -15,7 +16,6 @@ import {
   isEmptyHardState,
   isLocalTarget,
   type Message,
-  type RaftConfig,
   type RaftFact,
   type RaftId,
   type RawNode,

@@ -1,10 +1,6 @@
 import { unreachable } from "../../../core/kernel/index.js";
-import {
-  type ConfChangeRefusal,
-  type RaftFact,
-  type RaftId,
-  STEP_ERROR_TEXT,
-} from "../../../core/models/raft/index.js";
+import type { ConfChangeRefusal } from "../../../core/models/raft/index.js";
+import { type RaftFact, type RaftId, STEP_ERROR_TEXT } from "../../../core/models/raft/index.js";
 import {
   confChangeProto,
   confStateProto,

@@ -1,11 +1,11 @@
 import type { CallName, Wire } from "../../../adapters/clients/etcd-wire/index.js";
 import {
   isCallResult,
-  pathOf,
   WATCH_PATH,
   watchResponseMessage,
   writeResult,
 } from "../../../adapters/clients/etcd-wire/index.js";
+import { pathOf } from "../../../adapters/clients/etcd-wire/testing/client-side.js";
 import {
   type ClientReply,
   type ClientRequest,

@@ -10,13 +10,13 @@ import {
 } from "@grpc/grpc-js";
 import { etcdPackage } from "../../../adapters/clients/etcd/index.js";
 import type { CallName, CallRequest, Wire } from "../../../adapters/clients/etcd-wire/index.js";
+import { WATCH_PATH } from "../../../adapters/clients/etcd-wire/index.js";
 import {
   failureOf,
   pathOf,
-  WATCH_PATH,
   watchRequestMessage,
-  writeRequest,
-} from "../../../adapters/clients/etcd-wire/index.js";
+} from "../../../adapters/clients/etcd-wire/testing/client-side.js";
+import { writeRequest } from "../../../adapters/clients/etcd-wire/testing/requests.js";
 import type { V3Failure, WatchMessage } from "../../../core/models/etcd/index.js";
 import { EtcdServer } from "../../live/etcd-server.js";
 

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../../core/kernel/index.js";
 import type { NebraskaPolicy } from "../../../core/models/update/index.js";
-import { FCOS_APP_ID } from "../../../core/operate/update-server/index.js";
+import { FCOS_APP_ID } from "../../../core/operate/update-server/defaults.js";
 import { runCrowd } from "../../../core/operate/update-server/testing/fleet/crowd.js";
 import { FLATCAR } from "../../../core/operate/update-server/testing/questions.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";

@@ -1,9 +1,5 @@
-import {
-  formatCalendar,
-  isUtc,
-  nextElapse,
-  parseCalendar,
-} from "../../../core/models/systemd/index.js";
+import { isUtc, nextElapse, parseCalendar } from "../../../core/models/systemd/index.js";
+import { formatCalendar } from "../../../core/models/systemd/testing/format-calendar.js";
 import { type GeneratedSpec, generateSpec } from "./calendar-specs.js";
 import type { Container } from "./container.js";
 

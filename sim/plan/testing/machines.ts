@@ -2,11 +2,9 @@ import { MINUTE, type Micros, stepInPlace } from "../../../core/kernel/index.js"
 import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import {
   applySlotFlags,
-  beginSlotWrite,
   bootOutcome,
   copySlots,
   encodeSemaphore,
-  finishSlotWrite,
   installedSlots,
   type LocksmithEffect,
   type LocksmithState,
@@ -15,7 +13,6 @@ import {
   nextBoot,
   type OmahaReply,
   type Package,
-  type RollingEffect,
   type RollingStimulus,
   rollingReboots,
   type ServiceState,
@@ -29,6 +26,8 @@ import {
   updateEngine,
   updateService,
 } from "../../../core/models/update/index.js";
+import type { RollingEffect } from "../../../core/models/update/rolling.js";
+import { beginSlotWrite, finishSlotWrite } from "../../../core/models/update/slots.js";
 import { needsUpdate } from "../../../core/rules/policy/index.js";
 import { machineIdOf } from "../family.js";
 import { drawTimes, type HostTimes } from "../host-times.js";

@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import type { UnpackedImage } from "../../images/index.js";
 import { ANONYMOUS_VOLUME, CONTAINER_FOLDERS } from "../../runs/index.js";
 import type { ContainerSpec } from "../../scenario/index.js";
-import { kept, outside } from "../runtime/index.js";
+import { outside } from "../runtime/index.js";
 import type { Content } from "./content.js";
 import { Errno } from "./errors.js";
 import { FileData } from "./file-data.js";
@@ -136,7 +136,7 @@ export class ContainerRoot {
       for (const [path, { data }] of this.overlay.tree(target || "/", source.node)) {
         if (!data?.size) continue;
         const volume = target || volumes.find((each) => path.startsWith(posix.join(each, "/")));
-        kept(written, volume ?? posix.dirname(path), () => []).push(data.latest);
+        written.getOrInsert(volume ?? posix.dirname(path), []).push(data.latest);
       }
     }
     return written;

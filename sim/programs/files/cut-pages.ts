@@ -1,5 +1,4 @@
 import { type Generator, type Micros, nextBelow } from "../../../core/kernel/index.js";
-import { kept } from "../runtime/index.js";
 import type { Content } from "./content.js";
 import type { FileData } from "./file-data.js";
 import { ODDS } from "./interim.js";
@@ -45,7 +44,7 @@ export class CutPages {
     const versions = this.#files.get(inode)?.versions ?? new Map<number, PageVersion[]>();
     this.#files.delete(inode);
     this.#files.set(inode, { at, versions });
-    const ofPage = kept(versions, version.offset, () => []);
+    const ofPage = versions.getOrInsert(version.offset, []);
     if (ofPage.some(({ bytes }) => bytes.equals(version.bytes))) return;
     ofPage.push(version);
     if (ofPage.length > VERSIONS_MAX) ofPage.shift();

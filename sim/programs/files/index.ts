@@ -11,7 +11,7 @@ export { ContainerRoot } from "./container-root.js";
 export type { Content } from "./content.js";
 export type { Disk } from "./disk.js";
 export { Disks } from "./disks.js";
-export { Errno, unless } from "./errors.js";
+export { abortError, Errno, unless } from "./errors.js";
 export { FileData } from "./file-data.js";
 export { FileNode } from "./file-node.js";
 export { labelOf, launchSettingsOf, provideHostFiles } from "./host-mounts.js";

@@ -3,7 +3,6 @@
  * as far as a sync needs. Data is written within 30 s or at its own sync, page by page.
  */
 import { type Generator, type Micros, nextBelow, SECOND } from "../../../core/kernel/index.js";
-import { kept } from "../runtime/index.js";
 import type { Content } from "./content.js";
 import { CutPages, type PageVersion, pageAround } from "./cut-pages.js";
 import { endOf, type Writeback } from "./dirty-pages.js";
@@ -451,7 +450,7 @@ export class Journal {
   }
 
   #stateOf(inode: object): InodeState {
-    return kept(this.#states, inode, () => ({
+    return this.#states.getOrInsertComputed(inode, () => ({
       fsync: 0,
       fdatasync: 0,
       stampedAt: -Infinity,
@@ -462,7 +461,7 @@ export class Journal {
   }
 
   #interimOf(inode: FileData): Interim {
-    return kept(this.#interims, inode, () => new Interim());
+    return this.#interims.getOrInsertComputed(inode, () => new Interim());
   }
 
   /** @param latest - the number of all changes when the sync began */

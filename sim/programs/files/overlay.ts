@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { readCached } from "../../images/index.js";
-import { kept, outside, SDK_FOLDER } from "../runtime/index.js";
+import { outside, SDK_FOLDER } from "../runtime/index.js";
 import { type Content, Draft } from "./content.js";
 import { Errno, unless } from "./errors.js";
 import { FileData } from "./file-data.js";
@@ -65,7 +65,8 @@ export class Overlay {
     for (const [{ entries, durableEntries: _, data, times, ...plain }, copy] of copies) {
       Object.assign(copy, plain, { times: { ...times }, data: data && new FileData(data.latest) });
       for (const [name, child] of entries) {
-        const node = child && kept(copies, child, () => new FileNode(child.ino, child.mode));
+        const node =
+          child && copies.getOrInsertComputed(child, () => new FileNode(child.ino, child.mode));
         copy.entries.set(name, node);
         this.#journal.keep({ directory: copy.durableEntries, name, node, hides: true });
       }

@@ -1,7 +1,7 @@
 /** What the lines and containers of one host share, from a boot to the end of it. */
 
 import type { FileNode } from "../files/index.js";
-import { kept, type Process } from "../runtime/index.js";
+import type { Process } from "../runtime/index.js";
 import {
   endThread,
   type HostKernel,
@@ -35,14 +35,13 @@ class BootedKernel implements HostKernel {
     // A container among the scenario's programs has the network of its host, but its own shared memory.
     const isAlone = line.container !== null && names.ipc === OF_HOST;
     if (!isAlone) line.container?.joinSharedMemory(names.ipc, !this.#ipcs.has(names.ipc));
-    const ipc = kept(
-      this.#ipcs,
+    const ipc = this.#ipcs.getOrInsertComputed(
       isAlone ? line : names.ipc,
       () => new IpcNamespace(!isAlone && names.outlastsProcesses),
     );
     ipc.join(line);
     this.lines.add(line);
-    return { ipc, abstractSockets: kept(this.#abstractSockets, names.network, () => new Map()) };
+    return { ipc, abstractSockets: this.#abstractSockets.getOrInsert(names.network, new Map()) };
   }
 
   release(line: Kernel): void {
@@ -87,7 +86,7 @@ export class HostKernels {
 
   /** The kernel for the line of a process. */
   of({ host }: Process): HostKernel {
-    return kept(this.#byHost, host, () => new BootedKernel());
+    return this.#byHost.getOrInsertComputed(host, () => new BootedKernel());
   }
 
   shutDown(host: string): void {

@@ -1,6 +1,6 @@
 import type { PluginSpec } from "../../scenario/index.js";
 import { type ContainerRoot, type Content, Disks, provideHostFiles } from "../files/index.js";
-import { kept, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
+import type { Part, Process, SimulatedProcess } from "../runtime/index.js";
 import { CALLS } from "./calls/index.js";
 import { rootOf } from "./container.js";
 import { FailedStarts } from "./failed-starts.js";
@@ -66,7 +66,7 @@ export function newLine(
   watcher: StartWatcher = UNWATCHED,
   root: ContainerRoot | null = null,
 ): Line {
-  const host = kept(hosts, owner.host, () => new HostRecord());
+  const host = hosts.getOrInsertComputed(owner.host, () => new HostRecord());
   const line = new Line(owner, kernels.of(owner), host, CALLS, watcher, root);
   lines.set(owner, line);
   line.disk.overlay.copiedBytesMax = LIMITS.copiedBytes;
@@ -76,8 +76,8 @@ export function newLine(
 function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
   const obstacle = whyNotTraceable();
   if (obstacle !== null) throw new Error(obstacle);
-  const host = kept(hosts, owner.host, () => new HostRecord());
-  const starts = kept(failedStarts, owner.host, () => new FailedStarts());
+  const host = hosts.getOrInsertComputed(owner.host, () => new HostRecord());
+  const starts = failedStarts.getOrInsertComputed(owner.host, () => new FailedStarts());
   owner.keepAlive();
   // The run has no verdict any more, and each start would cost as much again.
   if (host.hasGivenUp) return;
@@ -86,7 +86,9 @@ function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
   // How one version has failed says nothing about the other.
   if (owner.lineFolder !== folders.get(owner.host)) vainStarts.delete(owner.host);
   folders.set(owner.host, owner.lineFolder);
-  const vain = isAlone ? kept(vainStarts, owner.host, () => new VainStarts()) : undefined;
+  const vain = isAlone
+    ? vainStarts.getOrInsertComputed(owner.host, () => new VainStarts())
+    : undefined;
   const watcher: StartWatcher = {
     metPeer() {
       starts.excuse();

@@ -12,7 +12,7 @@ import {
   startTimeOf,
   versionOn,
 } from "../../scenario/index.js";
-import { type Ending, kept, type SimulatedProcess } from "../runtime/index.js";
+import type { Ending, SimulatedProcess } from "../runtime/index.js";
 
 const STAYS_DOWN: Ending = { reason: "exit", code: 0 };
 const RESTARTS: Ending = { reason: "exit", code: 1 };
@@ -104,7 +104,7 @@ export class Restarts {
     if (!restartsAfter(service, hasFailed)) return false;
     // Docker counts anew after a boot.
     const key = `${owner.host} ${owner.run.simulation.hosts[owner.node]?.boots}`;
-    const retries = kept(this.#retries, key, () => new Retries());
+    const retries = this.#retries.getOrInsertComputed(key, () => new Retries());
     return (
       !retries.fail(owner.run.at, owner.uptime) || retries.count <= (service.retries ?? Infinity)
     );

@@ -2,7 +2,7 @@ import { programCommandOf } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
 import type { Launch, RealContainer } from "../../../core/models/container/index.js";
 import { type ServiceSpec, versionOn } from "../../scenario/index.js";
-import { kept, type Process, type ProgramRun } from "../runtime/index.js";
+import type { Process, ProgramRun } from "../runtime/index.js";
 
 /** What a container calls its host. */
 export const GATEWAY =
@@ -52,8 +52,7 @@ export class Namespaces {
     if (!container?.launch.network) return undefined;
     const { engine, network } = container.launch;
     const number = this.#bridged.size + 2;
-    return kept(
-      this.#bridged,
+    return this.#bridged.getOrInsertComputed(
       `${engine} ${network.joins || container.name}`,
       () => `172.17.${number >> 8}.${number & 255}`,
     );

@@ -4,9 +4,7 @@ import { type Process, swap } from "../runtime/index.js";
 /** Returns a function that gives each process a value of its own. */
 export function perProcess<Value>(create: () => Value): (process: Process) => Value {
   const values = new WeakMap<Process, Value>();
-  return (process) => {
-    return values.getOrInsertComputed(process, () => create());
-  };
+  return (process) => values.getOrInsertComputed(process, create);
 }
 
 /** Node's own `node:http` runs on the simulated sockets. This separates what it shares within a thread. */

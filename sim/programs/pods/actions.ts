@@ -4,7 +4,7 @@ import { type Generator, MILLISECOND, type Micros, SECOND } from "../../../core/
 import { drawFrom, type PodAction } from "../../scenario/index.js";
 import { execIn } from "../native/index.js";
 import { connectStream, ProgramNetwork } from "../net/index.js";
-import { kept, type Process, type ProgramRun } from "../runtime/index.js";
+import type { Process, ProgramRun } from "../runtime/index.js";
 import { Sandbox } from "./sandbox.js";
 import { NO_TLS_BUT_HTTP, TlsClient } from "./tls/index.js";
 
@@ -92,7 +92,7 @@ function noteUnread(
   const owner = process.pod instanceof Sandbox ? process.pod.workload.name : process.unit;
   const action = `a ${limit === null ? "hook" : "probe"} of ${owner} over HTTPS on port ${port}`;
   const text = `the reply to ${action}, which only connects because ${reason}`;
-  const texts = kept(noted, run, () => new Set());
+  const texts = noted.getOrInsert(run, new Set());
   if (!texts.has(text)) run.record(host, "kubelet.untested", { text });
   texts.add(text);
 }

@@ -15,7 +15,7 @@ import {
   type WorkloadSpec,
 } from "../../scenario/index.js";
 import type { Content } from "../files/index.js";
-import { kept, OVERLAP_BYTES, type Process, type ProgramRun } from "../runtime/index.js";
+import { OVERLAP_BYTES, type Process, type ProgramRun } from "../runtime/index.js";
 import { NO_OUTPUT } from "./actions.js";
 import { messageOfLine } from "./json-line.js";
 import { userOf } from "./keys.js";
@@ -108,7 +108,7 @@ export class Causes {
   ) {}
 
   #historyOf({ address }: Sandbox, container: string): History {
-    return kept(this.#histories, `${address} ${container}`, () => ({}));
+    return this.#histories.getOrInsert(`${address} ${container}`, {});
   }
 
   /** Short, on one line and without secrets. */
@@ -136,7 +136,7 @@ export class Causes {
   }
 
   printed(unit: string, text: string): void {
-    kept(this.#words, unit, () => new LastWords()).add(messageOfLine(text));
+    this.#words.getOrInsertComputed(unit, () => new LastWords()).add(messageOfLine(text));
   }
 
   /** @param how - `unreachable`: the Service had no endpoint, or the pod is gone */

@@ -16,7 +16,7 @@ import {
   type PodsSpec,
 } from "../../scenario/index.js";
 import { type Address, type ClusterNetwork, LOOPBACK, type TcpError } from "../net/index.js";
-import { kept, type Process, type ProgramRun } from "../runtime/index.js";
+import type { Process, ProgramRun } from "../runtime/index.js";
 import type { Causes, Dial } from "./causes.js";
 import { CLUSTER_DOMAIN, type Endpoint, portOf, Sandbox } from "./sandbox.js";
 
@@ -91,7 +91,10 @@ export class Services implements ClusterNetwork {
     const { run } = this;
     const endpoints = new Map(this.all.map((each) => [titleOf(each), endpointsOf(each)]));
     for (const node of nodes) {
-      const view = kept(this.#views, node, (): View => ({ dueAt: 0, endpoints: new Map() }));
+      const view = this.#views.getOrInsertComputed(
+        node,
+        (): View => ({ dueAt: 0, endpoints: new Map() }),
+      );
       const delay = drawFrom(this.#random, this.spec.endpointsDelay ?? ENDPOINTS_DELAY);
       view.dueAt = Math.max(view.dueAt, run.at + delay);
       run.schedule(view.dueAt, () => {

@@ -5,10 +5,10 @@
 
 import { resolve } from "node:path";
 import { StringDecoder } from "node:string_decoder";
+import { parseJson } from "../../../core/kernel/index.js";
 import { type Fields, fieldsOf, textOf } from "../../../core/view/index.js";
 import type { AssertionOutcome, AssertionType } from "../../runs/index.js";
 import { secretsOf } from "../../scenario/index.js";
-import { kept } from "./kept.js";
 import type { SimulatedProcess } from "./process.js";
 import { outside } from "./turn.js";
 
@@ -64,12 +64,8 @@ export function withSdkVariables(process: SimulatedProcess, own: Variables): Var
 
 /** Undefined unless the text is whole JSON. */
 function parsed(text: string): unknown {
-  try {
-    // Python writes numbers that JSON lacks.
-    return JSON.parse(/NaN|Infinity/.test(text) ? withFiniteNumbers(text) : text);
-  } catch {
-    return undefined;
-  }
+  // Python writes numbers that JSON lacks.
+  return parseJson(/NaN|Infinity/.test(text) ? withFiniteNumbers(text) : text);
 }
 
 const withFiniteNumbers = (json: string): string =>
@@ -109,7 +105,7 @@ export class SdkOutput {
   private constructor(private readonly process: SimulatedProcess) {}
 
   static of(process: SimulatedProcess): SdkOutput {
-    return kept(SdkOutput.#all, process, () => new SdkOutput(process));
+    return SdkOutput.#all.getOrInsertComputed(process, () => new SdkOutput(process));
   }
 
   write(bytes: Buffer): void {

@@ -3,7 +3,6 @@
  * next one. A `vm` context would be simpler, but in one `instanceof` fails for Node's objects.
  */
 import { createRequire } from "node:module";
-import { kept } from "./kept.js";
 
 /** Undefined stands for a property that does not exist. */
 type Properties = Map<PropertyKey, PropertyDescriptor | undefined>;
@@ -69,7 +68,7 @@ function areGlobalsShared(): boolean {
 function takeNewChanges(own: Snapshot, owner: object, before: Properties): void {
   for (const key of changedKeys(owner, before)) {
     if (LISTENERS.has(key) || own.get(owner)?.has(key)) continue;
-    kept(own, owner, () => new Map()).set(key, put(owner, key, before.get(key)));
+    own.getOrInsert(owner, new Map()).set(key, put(owner, key, before.get(key)));
   }
 }
 
@@ -109,7 +108,7 @@ export function switchGlobals(process: Tenant | null): void {
   }
   beforeLoad = null;
   present = process;
-  if (process !== null) exchange(kept(changes, process, () => new Map()));
+  if (process !== null) exchange(changes.getOrInsert(process, new Map()));
 }
 
 /** Call it before a process runs a module, so that its patches of built-in objects are its own too. */

@@ -30,7 +30,6 @@ export type {
   ProgramRun,
   SqliteCall,
 } from "./interfaces.js";
-export { kept } from "./kept.js";
 export { installOutput, print, say } from "./output.js";
 export { isUsers, noteSourceMap } from "./place.js";
 export { CRASH_SIGNALS, replace, SimulatedProcess, type Task } from "./process.js";

@@ -6,12 +6,12 @@ import { cluster } from "../../../check/cluster/index.js";
 import { type LogRecord, SECOND } from "../../../core/kernel/index.js";
 import {
   createSimulation,
-  factsFromThread,
   importProperties,
   type JudgeOptions,
   judge,
   verdictFromThread,
 } from "../../runs/index.js";
+import { factsFromThread } from "../../runs/runners/whole-run.js";
 import { pluginSpecOf } from "../../scenario/index.js";
 import {
   adoptProgramThread,

@@ -1,5 +1,6 @@
 /** Counts the requests that failed in a rehearsed rollout, by the step of the rollout that was under way. */
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
+import { groupBy } from "../../../core/text/words/index.js";
 import { counted, fieldsOf, listNames, textOf } from "../../../core/view/index.js";
 import type { FailureGroup, PodFix, TestedRequests } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
@@ -153,14 +154,7 @@ function largestFirst<Item>(
   items: readonly Item[],
   keyOf: (item: Item) => string,
 ): [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()].sort((a, b) => b.length - a.length);
+  return [...groupBy(items, keyOf).values()].sort((a, b) => b.length - a.length);
 }
 
 function nameOfLimit(failuresMax: number): string {

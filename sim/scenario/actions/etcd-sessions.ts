@@ -159,7 +159,6 @@ export function* locksmithSession(command: LocksmithctlCommand, group = ""): Ses
   if (!isV2(reply)) return "not an answer of the keys API";
   const next = locksmithctl(command, group, reply);
   if (!next.ok) return next.error;
-  if (next.request === null) return next.output;
   const written = yield next.request;
   return written.ok ? "done" : "compare failed";
 }

@@ -5,8 +5,8 @@ import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { parseDriverPolicy } from "./driver-file.js";
 import { type PlanSetting, parsePolicyFile } from "./file.js";
 import { KEY_ROWS } from "./keys.js";
-import { policyPage } from "./page.js";
 import { policySchema } from "./schema.js";
+import { policyPage } from "./testing/page.js";
 
 /** All keys of a JSON Schema, without the indexes of lists and the names of groups. */
 function keysOf(schema: unknown, path: readonly string[]): string[] {

@@ -1,3 +1,4 @@
+import { parseJson } from "../../../core/kernel/index.js";
 import {
   type Budget,
   NODE_NAME,
@@ -96,7 +97,7 @@ function readSnapshot(
   const path = ["kubernetes", "snapshot"];
   const text = file === undefined ? null : includes.file(path, file);
   if (text === null) return EMPTY;
-  const parsed = clusterJson.safeParse(jsonOf(text));
+  const parsed = clusterJson.safeParse(parseJson(text));
   if (!parsed.success) {
     const advice = "Write one from your inventory with `orrery scenario from`.";
     const found = "a file of another kind";
@@ -109,14 +110,6 @@ function readSnapshot(
   const advice = "Add it to `hosts`.";
   source.report(path, "E_SCENARIO_REFERENCE", found, "a host for each node", advice);
   return EMPTY;
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 function nodeOf(host: HostSpec, raw: RawKubernetes, zones: readonly string[]): Node {

@@ -1,3 +1,4 @@
+import { isFields } from "../../../core/view/index.js";
 import type { Path } from "./document.js";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -46,7 +47,7 @@ export class ChangedValues {
   }
 
   #value(old: unknown, change: unknown, path: Path, at: Path): unknown {
-    if (isMap(old) && isMap(change)) return this.#map(old, change, path, at);
+    if (isFields(old) && isFields(change)) return this.#map(old, change, path, at);
     const names = path.length === 1 ? NAMES[String(path[0])] : undefined;
     if (names !== undefined && Array.isArray(old) && Array.isArray(change)) {
       return this.#list(old, change, names, path, at);
@@ -74,13 +75,9 @@ export class ChangedValues {
 }
 
 function nameOf(entry: unknown, names: readonly string[]): string | null {
-  if (!isMap(entry)) return null;
+  if (!isFields(entry)) return null;
   const key = names.find((each) => entry[each] !== undefined);
   return key === undefined ? null : String(entry[key]);
-}
-
-function isMap(value: unknown): value is Values {
-  return value !== null && typeof value === "object" && !Array.isArray(value);
 }
 
 const keyOf = (path: Path): string => JSON.stringify(path);

@@ -11,7 +11,6 @@
 export { chainOf } from "./chain.js";
 export { daemonSteps } from "./daemons.js";
 export { memberChanges } from "./member-changes.js";
-export { membersAt } from "./members.js";
 export { NOTABLE } from "./notable.js";
 export { harmOf, isMoment, partsOf } from "./problems/harm.js";
 export { WENT_BACK } from "./problems/hosts.js";

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../../core/kernel/index.js";
 import { fakeLog } from "../../testing/fake-log.js";
 import { Timeline } from "../timeline/index.js";
-import { memberChanges, membersAt } from "./index.js";
+import { memberChanges } from "./index.js";
+import { membersAt } from "./members.js";
 
 test("one pass over a log counts members as membersAt does at each moment", () => {
   const { header } = fakeLog({ hosts: 3 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../adapters/explain/import/testing/import-texts.js";
 import { LOG_VERSION, SECOND } from "../../../core/kernel/index.js";
 import { changesBetween, snapshotOf } from "../../../core/view/index.js";
 import { type Problem, type StoryStep, storyOf } from "../incident/index.js";

@@ -1,4 +1,10 @@
-import type { LogHeader, LogRecord, Micros, RecordType } from "../../../core/kernel/index.js";
+import {
+  countWhile,
+  type LogHeader,
+  type LogRecord,
+  type Micros,
+  type RecordType,
+} from "../../../core/kernel/index.js";
 import type { ClusterView } from "../../../core/view/index.js";
 import type { SavedChronicle } from "./chronicle.js";
 import { type Columns, columnsOf, firstAtLeast, unpacked } from "./columns.js";
@@ -154,13 +160,7 @@ export class StoredRecords {
   /** Index of the first record with at least this `seq` or time; the length if there is none. */
   firstAtLeast(field: "seq" | "at", value: number): number {
     const { blocks } = this.#index;
-    let low = 0;
-    let high = blocks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((blocks[middle]?.[field] ?? 0) < value) low = middle + 1;
-      else high = middle;
-    }
+    const low = countWhile(blocks.length, (i) => (blocks[i]?.[field] ?? 0) < value);
     const block = blocks[low];
     if (block === undefined) return this.length;
     return block.first + firstAtLeast(this.#load(low)[field], value);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../adapters/explain/import/testing/import-texts.js";
 import { simplified } from "../../analysis/lanes/bars.js";
 import { hostUnitLanes } from "../../analysis/lanes/unit-lanes.js";
 import { Timeline } from "../../analysis/timeline/index.js";

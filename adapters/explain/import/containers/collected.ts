@@ -1,4 +1,5 @@
-import type { Fields } from "../../../../core/view/index.js";
+import { parseJson } from "../../../../core/kernel/index.js";
+import { type Fields, isFields } from "../../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Stamp } from "./stamp.js";
 
@@ -46,12 +47,8 @@ export function collected(text: string, stamp: Stamp | null = null): Collected {
 /** Parses a JSON object; null if the text is none. */
 export function parseObject(text: string): Fields | null {
   if (!text.endsWith("}")) return null;
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && !Array.isArray(value) ? (value as Fields | null) : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(text);
+  return isFields(value) ? value : null;
 }
 
 const JSON_PAIR = /"([\w@.-]{1,64})" ?: ?(?:"((?:[^"\\]|\\.){0,4000})|(-?[\d.]{1,30}))/g;

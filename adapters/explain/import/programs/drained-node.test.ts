@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../importer.js";
+import { importTexts } from "../testing/import-texts.js";
 
 const REFUSED = `error when evicting pods/"cart-0" -n "shop" (will retry after 5s): Cannot evict pod as it would violate the pod's disruption budget.`;
 const typed = (command: string): string => `ops@desk-7:~$ ${command}`;

@@ -3,7 +3,6 @@
 export { scanLines, uniqueName } from "./scan.js";
 export {
   type FileSink,
-  LIMITS,
   type Limits,
   type LineSink,
   type Progress,

@@ -1,8 +1,9 @@
 import { fieldsOf } from "../../../../core/view/index.js";
 import type { Entry } from "../entry.js";
-import { type ImportOptions, importTexts } from "../importer.js";
+import type { ImportOptions } from "../importer.js";
 import type { Program } from "../program.js";
 import type { Imported } from "../records.js";
+import { importTexts } from "./import-texts.js";
 
 /** When the files of tests were written. */
 export const WRITTEN = Date.UTC(2025, 5, 1) * 1_000;

@@ -387,8 +387,8 @@ export class SnapshotReader {
     const whole = heritageOf(object);
     const text = JSON.stringify(whole);
     // The heritage has all that a spec is read from, and most pods share it with others.
-    const known = cached(this.#read, namespace, () => new Map<string, ReadSpec>());
-    const { heritage, spec } = cached(known, text, () => ({
+    const known = this.#read.getOrInsert(namespace, new Map<string, ReadSpec>());
+    const { heritage, spec } = known.getOrInsertComputed(text, () => ({
       spec: this.#shared(readSpec(object, namespace)),
       heritage: text,
     }));
@@ -396,7 +396,7 @@ export class SnapshotReader {
     if (!isReplaced(pod) && whole.spec.affinity !== undefined) {
       // Each pod of a DaemonSet has an affinity for its own node, which would keep them from sharing one text.
       const shared = JSON.stringify({ ...whole, spec: { ...whole.spec, affinity: undefined } });
-      pod.heritage = cached(this.#heritages, shared, () => shared);
+      pod.heritage = this.#heritages.getOrInsert(shared, shared);
       known.delete(text);
     }
     this.#pods.set(keyOf(pod), pod);
@@ -404,14 +404,14 @@ export class SnapshotReader {
   }
 
   #shared(draft: SpecDraft): SpecDraft {
-    return cached(this.#specs, JSON.stringify(draft), () => draft);
+    return this.#specs.getOrInsert(JSON.stringify(draft), draft);
   }
 
   /** Pods share a spec if they and their replacements are equal. */
   #specsOf(pods: readonly DraftedPod[], budgets: readonly BudgetDraft[]): Map<DraftedPod, PodSpec> {
     const plain = new Map<SpecDraft, PodSpec>();
     const resolved = (draft: SpecDraft): PodSpec =>
-      cached(plain, draft, () => this.#resolve(draft));
+      plain.getOrInsertComputed(draft, () => this.#resolve(draft));
     const pairs = new Map<SpecDraft, Map<SpecDraft, PodSpec>>();
     const nexts = this.#nextSpecs(pods, budgets);
     const specOf = (pod: DraftedPod): PodSpec => {
@@ -420,11 +420,9 @@ export class SnapshotReader {
         traits === null ? draft : this.#shared({ ...draft, ...traits });
       const [spec, next] = [operated(pod.spec), operated(nexts.get(pod) ?? pod.spec)];
       if (next === spec) return resolved(spec);
-      return cached(
-        cached(pairs, spec, () => new Map()),
-        next,
-        () => ({ ...resolved(spec), next: resolved(next) }),
-      );
+      return pairs
+        .getOrInsert(spec, new Map())
+        .getOrInsertComputed(next, () => ({ ...resolved(spec), next: resolved(next) }));
     };
     return new Map(pods.map((pod) => [pod, specOf(pod)]));
   }
@@ -437,7 +435,7 @@ export class SnapshotReader {
     const nexts = new Map<DraftedPod, SpecDraft>();
     const served = new Map<string, boolean>();
     const hasPods = (service: string, { namespaces, selector }: Gate["pods"]): boolean =>
-      cached(served, service, () =>
+      served.getOrInsertComputed(service, () =>
         pods.some(
           ({ spec }) => namespaces.includes(spec.namespace) && selects(selector, spec.labels),
         ),
@@ -560,15 +558,11 @@ function equalPods(pods: readonly DraftedPod[]): Map<string, EqualPods[]> {
     if (heritage === undefined || phase === "Ended") continue;
     // Only in a StatefulSet does the name of a pod matter.
     const key = `${spec.namespace} ${owner?.kind} ${owner?.kind === "StatefulSet" ? name : owner?.name}`;
-    const groups = cached(known, heritage, () => new Map<string, EqualPods>());
-    const group = cached(groups, key, () => ({ first: pod, heritage, members: [] }));
-    if (group.members.push(pod) === 1) cached(namespaces, spec.namespace, () => []).push(group);
+    const groups = known.getOrInsert(heritage, new Map<string, EqualPods>());
+    const group = groups.getOrInsertComputed(key, () => ({ first: pod, heritage, members: [] }));
+    if (group.members.push(pod) === 1) namespaces.getOrInsert(spec.namespace, []).push(group);
   }
   return namespaces;
-}
-
-function cached<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
-  return map.getOrInsertComputed(key, () => make());
 }
 
 const labelsOf = (object: Field): Labels => readLabels(object.get("metadata", "labels"));

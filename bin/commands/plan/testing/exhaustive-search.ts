@@ -1,11 +1,11 @@
 /** A second search for the cheapest nodes. It shares nothing with `findNodes` but the forecast and its verdict. */
 import { readInventory, readPrices } from "../../../../adapters/inventory/index.js";
 import { judgeProperties } from "../../../../core/kernel/index.js";
+import { forecastParts } from "../../../../core/operate/capacity/capacity-forecast.js";
 import {
   type CapacityQuestion,
   capacityForecast,
   findNodes,
-  forecastParts,
   type Inventory,
 } from "../../../../core/operate/capacity/index.js";
 import { accept } from "../../../terminal/refuse.js";

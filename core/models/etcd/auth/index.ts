@@ -24,7 +24,6 @@ export {
   createAuthStore,
   hasRootRole,
   imageOfAuth,
-  type Password,
   passwordRefusal,
   permissionsOf,
   ROOT,

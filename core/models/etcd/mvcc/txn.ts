@@ -1,4 +1,4 @@
-import type { Sink } from "../../../kernel/index.js";
+import { ascending, type Sink } from "../../../kernel/index.js";
 import type {
   Compare,
   DeleteRangeRequest,
@@ -127,11 +127,11 @@ function holdsFor(kv: KeyValue, { target, result }: Compare): boolean {
 function orderOf(kv: KeyValue, target: Compare["target"]): number {
   switch (target.field) {
     case "value":
-      return compareOrder(kv.value, target.operand);
+      return ascending(kv.value, target.operand);
     case "lease":
-      return compareOrder(signedLease(kv.lease), signedLease(target.operand));
+      return ascending(signedLease(kv.lease), signedLease(target.operand));
     default:
-      return compareOrder(fieldOf(kv, target.field), target.operand);
+      return ascending(fieldOf(kv, target.field), target.operand);
   }
 }
 
@@ -148,10 +148,6 @@ function fieldOf(kv: KeyValue, field: "version" | "create" | "mod"): number {
     case "mod":
       return kv.modRevision;
   }
-}
-
-function compareOrder<T extends string | number | bigint>(left: T, right: T): number {
-  return left < right ? -1 : left > right ? 1 : 0;
 }
 
 function chosen(
@@ -321,9 +317,9 @@ function sortKvs(request: RangeRequest, kvs: KeyValue[]): void {
 function compareBy(target: SortTarget, left: KeyValue, right: KeyValue): number {
   switch (target) {
     case "key":
-      return compareOrder(left.key, right.key);
+      return ascending(left.key, right.key);
     case "value":
-      return compareOrder(left.value, right.value);
+      return ascending(left.value, right.value);
     case "version":
     case "create":
     case "mod":

@@ -19,7 +19,6 @@ export {
   type BackendContent,
   type BackendRow,
   bucketsOf,
-  contentOf,
   hashOfBuckets,
 } from "./backend-rows.js";
 export {

@@ -1,4 +1,5 @@
 import { interned, remembered, sha1Hex } from "../../../kernel/index.js";
+import { quorumOf } from "../../../rules/policy/index.js";
 import type { RaftId } from "../../raft/index.js";
 import type { Member } from "../api/index.js";
 import { type V3Failure, v3Failure } from "../api/index.js";
@@ -213,10 +214,6 @@ export function mayRemoveVoter(membership: Membership, id: string): boolean {
   const rest = listMembers(membership).filter((member) => !member.learner && member.id !== id);
   const started = rest.filter((member) => member.name !== "").length;
   return rest.length > 0 && started >= quorumOf(rest.length);
-}
-
-function quorumOf(voters: number): number {
-  return Math.floor(voters / 2) + 1;
 }
 
 function hexBytes(hex: string): string {

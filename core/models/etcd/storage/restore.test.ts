@@ -8,7 +8,8 @@ import {
   stateOf,
   type TestCluster,
 } from "../testing/cluster.js";
-import { bucketsOf, contentOf } from "./backend-rows.js";
+import { contentOf } from "../testing/read-backend.js";
+import { bucketsOf } from "./backend-rows.js";
 
 const LEASE = "fffffffffffffffe";
 

@@ -107,4 +107,4 @@ export {
   type RegistrySession,
 } from "./session.js";
 export type { UnitReport } from "./unit-report.js";
-export { baseName } from "./value.js";
+export { baseName, textsOf } from "./value.js";

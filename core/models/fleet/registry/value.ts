@@ -1,4 +1,4 @@
-import { interned, remembered } from "../../../kernel/index.js";
+import { interned, parseJson, remembered } from "../../../kernel/index.js";
 
 /** Fleetds write and read the same values again and again. So many of each kind are remembered. */
 export const KNOWN_MAX = 10_000;
@@ -15,14 +15,10 @@ const knownBaseName = remembered(
 
 /** A JSON object; null for anything else. */
 export function parseObject(text: string): Record<string, unknown> | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return value !== null && typeof value === "object" && !Array.isArray(value)
-      ? (value as Record<string, unknown>)
-      : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(text);
+  return value !== null && typeof value === "object" && !Array.isArray(value)
+    ? (value as Record<string, unknown>)
+    : null;
 }
 
 /** The text in a field, or "". */

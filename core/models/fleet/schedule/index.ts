@@ -14,11 +14,7 @@
  * runs to those it should run, and `explainUnit` explains the placement of one unit.
  */
 
-export {
-  ableToRun,
-  hasMetadata,
-  type NamedUnit,
-} from "./able-to-run.js";
+export { ableToRun, hasMetadata, type NamedUnit } from "./able-to-run.js";
 export type { AgentTaskType } from "./agent-task-type.js";
 export {
   type AgentTask,
@@ -29,7 +25,6 @@ export {
   HASH_DIFFERS,
 } from "./agent-tasks.js";
 export {
-  countJobs,
   type Engine,
   type JobCounts,
   listedOrder,

@@ -24,7 +24,6 @@ export {
   hasSection,
   parseUnit,
   parseUnitBytes,
-  parseUnitHash,
   type UnitFile,
   unitContents,
   unitFromOptions,

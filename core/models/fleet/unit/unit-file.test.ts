@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromBytes, toBytes } from "../../../text/go/index.js";
+import { parseUnitHash } from "../testing/unit-hash.js";
 import { requirements, unknownRequirements, validateOptions } from "./requirements.js";
 import {
   parseUnit,
   parseUnitBytes,
-  parseUnitHash,
   serializeOptions,
   type UnitFile,
   unitContents,

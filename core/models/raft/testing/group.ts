@@ -5,16 +5,16 @@ import {
   stepImmutable,
   stepInPlace,
 } from "../../../kernel/index.js";
+import type { RaftConfig } from "../config.js";
+import { confChangeOf } from "../entry.js";
 import {
   advance,
   append,
   applyConfChange,
   applySnapshot,
   type ConfChange,
-  type ConfState,
   campaign,
   compact,
-  confChangeOf,
   createMemoryStorage,
   createRawNode,
   createSnapshot,
@@ -27,7 +27,6 @@ import {
   type Message,
   propose,
   proposeConfChange,
-  type RaftConfig,
   type RaftFact,
   type RaftId,
   type RawNode,
@@ -38,10 +37,11 @@ import {
   type Snapshot,
   setHardState,
   step,
-  storageTerm,
   tick,
   transferLeader,
 } from "../index.js";
+import { storageTerm } from "../storage.js";
+import type { ConfState } from "../types.js";
 import { checkInvariants, type Violation } from "./invariants.js";
 
 export type Node = RawNode<string, string>;

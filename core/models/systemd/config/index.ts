@@ -15,11 +15,7 @@
 
 export type { Condition } from "./condition.js";
 export { DEPENDENCIES, type Dependency, EFFECTS, type Effect } from "./dependency.js";
-export type {
-  ActionKey,
-  EmergencyAction,
-  HostAction,
-} from "./emergency.js";
+export type { ActionKey, HostAction } from "./emergency.js";
 export type { EnvironmentConfig } from "./environment.js";
 export type { JobMode } from "./job-mode.js";
 export type { KillConfig } from "./kill.js";

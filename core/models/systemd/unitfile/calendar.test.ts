@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, MINUTE, SECOND } from "../../../kernel/index.js";
 import { runs } from "../../../kernel/testing/sample.js";
-import { formatCalendar, isUtc, parseCalendar } from "./calendar.js";
+import { formatCalendar } from "../testing/format-calendar.js";
+import { isUtc, parseCalendar } from "./calendar.js";
 import { daysIn, fieldsOf, momentOf } from "./calendar-date.js";
 import { nextElapse } from "./calendar-next.js";
 

@@ -13,12 +13,7 @@
  */
 
 export { BASE_UNITS } from "./base-units.js";
-export {
-  type CalendarSpec,
-  formatCalendar,
-  isUtc,
-  parseCalendar,
-} from "./calendar.js";
+export { type CalendarSpec, isUtc, parseCalendar } from "./calendar.js";
 export { nextElapse } from "./calendar-next.js";
 export { checkValue, type ValueEffect, type ValueProblem } from "./check-value.js";
 export { type Command, expandVariables, parseCommands } from "./command.js";
@@ -31,13 +26,7 @@ export {
   type UnitType,
   unescapeName,
 } from "./names.js";
-export {
-  parseUnitFile,
-  show,
-  type UnitFile,
-  type UnitFileFault,
-  type UnitOption,
-} from "./parse.js";
+export { parseUnitFile, show, type UnitFileFault, type UnitOption } from "./parse.js";
 export {
   type Assignment,
   type IgnoredLine,

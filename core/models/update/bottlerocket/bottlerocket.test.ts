@@ -6,18 +6,16 @@ import {
   chooseUpdate,
   compareReleases,
   findMigrations,
-  formatInstant,
-  formatManifest,
   type HostSettings,
   instantOf,
-  isReady,
   type Manifest,
   microsOf,
-  parseInstant,
-  parseManifest,
   readyFrom,
   setWaves,
 } from "./index.js";
+import { isReady } from "./testing/commands.js";
+import { formatInstant, parseInstant } from "./testing/instant-text.js";
+import { formatManifest, parseManifest } from "./testing/manifest-text.js";
 
 const START: Micros = 1_772_000_000_000_000;
 const IMAGE = { variant: "aws-k8s-1.31", arch: "x86_64" };

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../kernel/index.js";
 import type { Manifest, Update } from "./manifest.js";
 import { compareReleases, isVersion } from "./version.js";
-import { isReady, readyFrom, type WaveProfile } from "./waves.js";
+import { readyFrom, type WaveProfile } from "./waves.js";
 
 /** What decides about a host's updates: its image, and its settings under `settings.updates`. */
 export interface HostSettings {
@@ -39,15 +39,6 @@ export type UpdateDecision =
       /** Time since 1970; null if only a new manifest or setting can change the decision. */
       readonly earliest: Micros | null;
     };
-
-/**
- * Returns the updates that `check-update --all` lists, newest first. The host may run one of them.
- */
-export function availableUpdates(manifest: Manifest, host: HostSettings, epoch: Micros): Update[] {
-  const ready = ({ waves }: Update) =>
-    host.ignoreWaves || isReady(waves, host.seed, epoch, host.profile);
-  return publishedUpdates(manifest, host).filter(ready);
-}
 
 /**
  * Decides which update a host installs, as Bottlerocket's updater does. A chosen version also waits
@@ -102,7 +93,7 @@ function isChange(running: string, { version, maxVersion }: Update): boolean {
 /**
  * Returns the updates for the host's variant and architecture up to `max_version`, newest first.
  */
-function publishedUpdates(manifest: Manifest, { variant, arch }: HostSettings): Update[] {
+export function publishedUpdates(manifest: Manifest, { variant, arch }: HostSettings): Update[] {
   return manifest.updates
     .filter((update) => update.variant === variant && update.arch === arch)
     .filter((update) => compareReleases(update.version, update.maxVersion) <= 0)

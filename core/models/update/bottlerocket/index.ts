@@ -1,32 +1,21 @@
 /**
  * Updates of Bottlerocket hosts.
  *
- * - `parseManifest`, `chooseUpdate`, `readyFrom`, `findMigrations`: the manifest of an update
+ * - `chooseUpdate`, `readyFrom`, `findMigrations`: the manifest of an update
  *   repository, and what the updater (`updog`) makes of it
  * - `addUpdate`, `setWaves`: how a repository's manifest is edited (`updata`)
  * - `bottlerocketUpdater`: the updater of a host, a machine
  * - `updateOperator`: the operator that updates a cluster's nodes one after the other, a machine
  *
  * ```ts
- * const read = parseManifest(text); // manifest.json
- * if (read.ok) chooseUpdate(read.manifest, host, epoch); // { allowed: false, rule: "wave", earliest: … }
+ * chooseUpdate(manifest, host, epoch); // { allowed: false, rule: "wave", earliest: … }
  * ```
  *
  * Sources: `sources/updater` of bottlerocket-os/bottlerocket-core-kit at a10182f.
  */
-export {
-  availableUpdates,
-  chooseUpdate,
-  type HostSettings,
-} from "./choose.js";
-export { formatInstant, instantOf, microsOf, parseInstant } from "./instant.js";
-export {
-  formatManifest,
-  type Manifest,
-  type ManifestResult,
-  parseManifest,
-  type WaveStart,
-} from "./manifest.js";
+export { chooseUpdate, type HostSettings } from "./choose.js";
+export { instantOf, microsOf } from "./instant.js";
+export type { Manifest, ManifestResult, WaveStart } from "./manifest.js";
 export { findMigrations } from "./migrations.js";
 export { updateOperator } from "./operator.js";
 export { mayBegin } from "./operator-decision.js";
@@ -37,14 +26,7 @@ export type {
   OperatorState,
   OperatorStimulus,
 } from "./operator-state.js";
-export {
-  addUpdate,
-  type ImageName,
-  removeUpdate,
-  setMaxVersion,
-  setWaves,
-  type WaveRow,
-} from "./publish.js";
+export { addUpdate, type ImageName, setWaves, type WaveRow } from "./publish.js";
 export { bottlerocketUpdater } from "./updater.js";
 export {
   BOTTLEROCKET_SLOTS,
@@ -56,4 +38,4 @@ export {
   type UpdaterStimulus,
 } from "./updater-state.js";
 export { compareReleases, isVersion } from "./version.js";
-export { isReady, readyFrom, SEED_MAX, waveOf } from "./waves.js";
+export { readyFrom, SEED_MAX, waveOf } from "./waves.js";

@@ -10,7 +10,7 @@ export type BeginDecision =
   | {
       readonly allowed: false;
       /** `others`: as many nodes as allowed are being updated. */
-      readonly rule: "up-to-date" | "updating" | "others" | "backoff" | "window";
+      readonly rule: "up-to-date" | "updating" | "others" | "backoff";
       /** On the operator's clock; null if it depends on other hosts or an operator. */
       readonly earliest: Micros | null;
     };
@@ -36,19 +36,14 @@ export function mayBegin(state: OperatorState, node: Node, now: Micros): BeginDe
   if (isUpdating(node)) return deny("updating");
   if (node.target === node.version) return deny("up-to-date");
   if (node.failures > 0 && now < retryAt(node)) return deny("backoff", retryAt(node));
-  if (!state.windowOpen) return deny("window", state.opensAt);
   const updating = [...state.nodes.values()].filter(isUpdating).length;
   return updating < state.config.maxConcurrent ? { allowed: true } : deny("others");
 }
 
-/**
- * Returns the node to update next: those that failed least come first, the operator's own comes
- * last.
- */
+/** Returns the node to update next: those that failed least come first. */
 export function nextNode(state: OperatorState, now: Micros): Node | null {
-  const isOwn = ({ name }: Node) => Number(name === state.config.ownNode);
   const [next] = [...state.nodes.values()]
     .filter((node) => mayBegin(state, node, now).allowed)
-    .sort((a, b) => isOwn(a) - isOwn(b) || a.failures - b.failures || (a.name < b.name ? -1 : 1));
+    .sort((a, b) => a.failures - b.failures || (a.name < b.name ? -1 : 1));
   return next ?? null;
 }

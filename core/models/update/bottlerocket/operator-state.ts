@@ -5,10 +5,6 @@ import type { UpdaterCommand } from "./updater-state.js";
 export interface OperatorConfig {
   /** Nodes that may be between `staged` and `idle` at the same time. Brupop's default is 1. */
   readonly maxConcurrent: number;
-  /** The node that runs the operator. It is updated last. */
-  readonly ownNode: string | null;
-  /** Ends the update of a node when it is `healthy`. Brupop doesn't look at its health. */
-  readonly healthGate: boolean;
 }
 
 /**
@@ -16,12 +12,12 @@ export interface OperatorConfig {
  *
  * - `staged`: the image is written and selected for the next boot
  * - `rebooted`: the node runs it and accepts work again
- * - `monitored`: the node is healthy, if there is a health gate
+ * - `monitored`: the node accepts work, whatever its health is
  */
 export type NodeStep = "idle" | "staged" | "rebooted" | "monitored" | "failed";
 
 /** What a node, or the cluster on its behalf, is doing. */
-export type NodeAction = "prepare" | "activate" | "drain" | "reboot" | "uncordon" | "wait-healthy";
+export type NodeAction = "prepare" | "activate" | "drain" | "reboot" | "uncordon";
 
 export interface Node {
   readonly name: string;
@@ -36,7 +32,6 @@ export interface Node {
   action: NodeAction | null;
   /** Id of the pending request. */
   awaiting: number;
-  healthy: boolean;
   /** Failures since the last completed update. */
   failures: number;
   failedAt: Micros;
@@ -45,10 +40,6 @@ export interface Node {
 export interface OperatorState {
   readonly config: OperatorConfig;
   nodes: Map<string, Node>;
-  /** Whether updates may begin. Those that have begun are completed. */
-  windowOpen: boolean;
-  /** When the window opens; null if unknown. */
-  opensAt: Micros | null;
   /** When the timer `act` fires; null if it doesn't run. */
   actAt: Micros | null;
   nextId: number;
@@ -74,11 +65,6 @@ export type OperatorStimulus =
       readonly id: number;
       readonly error: string | null;
     }
-  | { readonly kind: "health"; readonly node: string; readonly healthy: boolean }
-  /** The maintenance window opens or closes. */
-  | { readonly kind: "window"; readonly open: boolean; readonly opensAt: Micros | null }
-  /** The node has left the cluster. */
-  | { readonly kind: "removed"; readonly node: string }
   | TimerFired;
 
 export type OperatorEffect =

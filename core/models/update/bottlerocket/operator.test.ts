@@ -18,7 +18,7 @@ function decision(cluster: Cluster, name: string) {
 }
 
 test("nodes are updated one at a time, drained before the reboot and open for work at the end", () => {
-  const cluster = clusterOf(4, { ownNode: "node-0" });
+  const cluster = clusterOf(4);
   let most = 0;
   cluster.beforeEffect = (host, effect) => {
     most = Math.max(most, cluster.cordoned.size);
@@ -31,7 +31,7 @@ test("nodes are updated one at a time, drained before the reboot and open for wo
   const order = cluster.operatorFacts.flatMap((fact) =>
     fact.kind === "brupop.step" && fact.step === "idle" ? [fact.node] : [],
   );
-  expect(order).toEqual(["node-1", "node-2", "node-3", "node-0"]);
+  expect(order).toEqual(["node-0", "node-1", "node-2", "node-3"]);
 });
 
 test("a node whose work cannot be moved stops the rollout, and the others are told why they wait", () => {
@@ -67,28 +67,6 @@ test("after a rollback the node is drained again, counts as failed, and others g
     expect(count).toBeGreaterThan(3);
     expect(count).toBeLessThan(20);
   }
-});
-
-test("no update begins outside the window, and one that has begun is completed", () => {
-  const cluster = clusterOf(2);
-  cluster.run(3 * MINUTE);
-  cluster.tellOperator({ kind: "window", open: false, opensAt: 5 * HOUR });
-  cluster.run(4 * HOUR);
-  expect(cluster.hosts.map(({ versionsBooted }) => versionsBooted.length)).toEqual([2, 1]);
-  const waiting = { allowed: false, rule: "window", earliest: 5 * HOUR };
-  expect(decision(cluster, "node-1")).toEqual(waiting);
-  cluster.tellOperator({ kind: "window", open: true, opensAt: null });
-  cluster.run(5 * HOUR);
-  expect(cluster.hosts.map(({ versionsBooted }) => versionsBooted.length)).toEqual([2, 2]);
-});
-
-test("with a health gate the next node waits until the last one is healthy", () => {
-  const cluster = clusterOf(2, { healthGate: true });
-  cluster.run(HOUR);
-  expect(cluster.hosts.map(({ versionsBooted }) => versionsBooted.length)).toEqual([2, 1]);
-  cluster.tellOperator({ kind: "health", node: "node-0", healthy: true });
-  cluster.run(2 * HOUR);
-  expect(cluster.hosts.map(({ versionsBooted }) => versionsBooted.length)).toEqual([2, 2]);
 });
 
 // Catches an operator that forgets a node whose answer is lost, and one that begins too many.
@@ -140,18 +118,6 @@ function replayed<Config, State extends { readonly config: Config }, Stimulus, F
     machine.create(final.config),
   );
 }
-
-test("a stuck node that is removed lets the next one begin", () => {
-  const cluster = clusterOf(2);
-  cluster.stuck.add("node-0");
-  cluster.run(HOUR);
-  const [stuck, next] = cluster.hosts;
-  if (stuck !== undefined) cluster.powerOff(stuck);
-  expect(next?.versionsBooted).toEqual(["1.0.0"]);
-  cluster.tellOperator({ kind: "removed", node: "node-0" });
-  cluster.run(2 * HOUR);
-  expect(next?.versionsBooted).toEqual(["1.0.0", "1.1.0"]);
-});
 
 test("a command that finds the updater busy is repeated, and is no failure", () => {
   const cluster = clusterOf(1);

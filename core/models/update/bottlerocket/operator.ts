@@ -40,8 +40,6 @@ export const updateOperator: Machine<
   create: (config) => ({
     config,
     nodes: new Map(),
-    windowOpen: true,
-    opensAt: null,
     actAt: null,
     nextId: 1,
   }),
@@ -57,22 +55,6 @@ export const updateOperator: Machine<
         finished(state, node, node.action, stimulus.error, now, out);
         return;
       }
-      case "health": {
-        const node = state.nodes.get(stimulus.node);
-        if (node === undefined) return;
-        node.healthy = stimulus.healthy;
-        if (node.healthy && node.action === "wait-healthy") reached(state, node, now, out);
-        return;
-      }
-      case "window":
-        state.windowOpen = stimulus.open;
-        state.opensAt = stimulus.opensAt;
-        if (stimulus.open) actAt(state, now, now, out);
-        return;
-      case "removed":
-        state.nodes.delete(stimulus.node);
-        actAt(state, now + CONTROLLER_PAUSE, now, out);
-        return;
       case "timer": {
         if (stimulus.timer === "act") {
           state.actAt = null;
@@ -109,7 +91,6 @@ function reported(
       goalVersion: running,
       action: null,
       awaiting: 0,
-      healthy: false,
       failures: 0,
       failedAt: 0,
     };
@@ -120,7 +101,6 @@ function reported(
   if (report.started) {
     // The agent has started again, and looks at what it has to do.
     node.action = null;
-    node.healthy = false;
     if (node.step !== node.goal) wakeAgent(node, out);
   }
   if (!isUpdating(node) && node.target !== running) actAt(state, now + CONTROLLER_PAUSE, now, out);
@@ -195,12 +175,7 @@ function work(state: OperatorState, node: Node, now: Micros, out: OperatorOut): 
   }
 }
 
-function begin(
-  state: OperatorState,
-  node: Node,
-  action: Exclude<NodeAction, "wait-healthy">,
-  out: OperatorOut,
-): void {
+function begin(state: OperatorState, node: Node, action: NodeAction, out: OperatorOut): void {
   const id = state.nextId;
   state.nextId = id + 1;
   node.action = action;
@@ -239,13 +214,7 @@ function finished(
       // The node's next report continues.
       return;
     case "uncordon":
-      if (node.goal === "monitored" && state.config.healthGate && !node.healthy) {
-        node.action = "wait-healthy";
-        node.awaiting = 0;
-      } else reached(state, node, now, out);
-      return;
     case "activate":
-    case "wait-healthy":
       reached(state, node, now, out);
       return;
     default:

@@ -40,16 +40,6 @@ export function addUpdate(
   return { ...manifest, updates: [...updates, added] };
 }
 
-/** `updata set-max-version`: changes all updates, of every variant. */
-export function setMaxVersion(manifest: Manifest, maxVersion: string): Manifest {
-  return { ...manifest, updates: manifest.updates.map((update) => ({ ...update, maxVersion })) };
-}
-
-/** `updata remove-update`. The others keep their `maxVersion`. */
-export function removeUpdate(manifest: Manifest, image: ImageName): Manifest {
-  return { ...manifest, updates: manifest.updates.filter((update) => !isImage(update, image)) };
-}
-
 /**
  * `updata set-waves`: replaces the waves of an update. Fails if the times of any update's waves are
  * not in ascending order.
@@ -76,7 +66,7 @@ export function setWaves(
   return { ok: true, manifest: { ...manifest, updates } };
 }
 
-function isImage(update: Update, { variant, arch, version }: ImageName): boolean {
+export function isImage(update: Update, { variant, arch, version }: ImageName): boolean {
   return update.variant === variant && update.arch === arch && update.version === version;
 }
 

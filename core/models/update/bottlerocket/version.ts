@@ -1,3 +1,5 @@
+import { ascending } from "../../../kernel/index.js";
+
 /** The parts of a version by which the Rust library semver 1.0 orders it. */
 interface Parts {
   readonly numbers: readonly string[];
@@ -61,7 +63,7 @@ function compareIdentifiers(
     const [xDigits, yDigits] = [DIGITS.test(x), DIGITS.test(y)];
     // Numbers rank below words.
     if (xDigits !== yDigits) return xDigits ? -1 : 1;
-    const order = xDigits ? compareDigits(x, y) : compareText(x, y);
+    const order = xDigits ? compareDigits(x, y) : ascending(x, y);
     if (order !== 0) return order;
   }
   return left.length - right.length;
@@ -69,15 +71,11 @@ function compareIdentifiers(
 
 /** Compares numbers without leading zeros, of any size. */
 function compareNumbers(a: string, b: string): number {
-  return a.length - b.length || compareText(a, b);
+  return a.length - b.length || ascending(a, b);
 }
 
 /** Build metadata may have leading zeros: 0 < 00 < 1 < 01 < 2. */
 function comparePadded(a: string, b: string): number {
   const bare = (digits: string) => digits.replace(/^0+/, "");
   return compareNumbers(bare(a), bare(b)) || a.length - b.length;
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -62,15 +62,6 @@ export function readyFrom(
   return Number(ready / 1_000n) + (ready % 1_000n > 0n ? 1 : 0);
 }
 
-export function isReady(
-  waves: readonly WaveStart[],
-  seed: number,
-  epoch: Micros,
-  profile: WaveProfile = "faithful",
-): boolean {
-  return epoch >= (readyFrom(waves, seed, profile) ?? Number.NEGATIVE_INFINITY);
-}
-
 const SECOND_NANOS = 1_000_000_000n;
 
 function nanosOf({ seconds, nanos }: Instant): bigint {

@@ -3,8 +3,7 @@
  *
  * - `buildGraph`: a stream's releases and its updates file as a graph for one architecture
  * - `visibleGraph`: what one client sees of it while releases are rolled out
- * - `explainUpdate`: the rule that keeps a host from updating, and the earliest time at which that
- *   can change
+ * - `visibleFrom`: the first time at which a client sees a release
  * - `graphServer`: the server as a machine; `readGraphQuery` and `graphResponse` connect it to HTTP
  *
  * ```ts
@@ -16,7 +15,6 @@
  * Source: coreos/fedora-coreos-cincinnati, 95388bdf. Its temporary replacement of known wrong OCI
  * digests is missing.
  */
-export { explainUpdate } from "./explain.js";
 export { buildGraph, type Graph, type GraphNode, METADATA } from "./graph.js";
 export { graphResponse, readGraphQuery } from "./http.js";
 export {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { DAY, HOUR, SECOND, stepInPlace } from "../../../kernel/index.js";
 import { fcosGraph } from "../index.js";
 
-const { buildGraph, explainUpdate, simulatedRelease, visibleGraph } = fcosGraph;
+const { buildGraph, simulatedRelease, visibleGraph } = fcosGraph;
 
 /** Two releases, of which the second is rolled out. */
 function streamOf(rollout: fcosGraph.Rollout | null) {
@@ -21,9 +21,7 @@ function graphOf(rollout: fcosGraph.Rollout | null): fcosGraph.Graph {
   return buildGraph(releases.releases, updates, { basearch: "x86_64", oci: false });
 }
 
-const booted = fcosGraph.commitOf("1");
-
-test("an explanation names the first second at which a host sees a release", () => {
+test("`visibleFrom` names the first second at which a host sees a release", () => {
   const rollout = fc.record(
     {
       start_epoch: fc.integer({ min: 0, max: 1_000_000 }),
@@ -37,22 +35,21 @@ test("an explanation names the first second at which a host sees a release", () 
     fc.property(rollout, wariness, fc.nat(1_500_000), (file, wary, now) => {
       const graph = graphOf(file);
       const sees = (seconds: number) => visibleGraph(graph, () => wary, seconds).edges.length > 0;
-      const verdict = explainUpdate(graph, booted, () => wary, now * SECOND);
-      expect(verdict.allowed).toBe(sees(now));
-      if (verdict.allowed) return;
-      expect(verdict.rule).toBe("rollout");
-      if (verdict.earliest === null) expect(sees(1e12)).toBe(false);
-      else {
-        expect(sees(verdict.earliest / SECOND)).toBe(true);
-        expect(sees(verdict.earliest / SECOND - 1)).toBe(false);
+      const release = graph.nodes[1];
+      if (release === undefined) throw new Error("no second release");
+      const from = fcosGraph.visibleFrom(release, wary);
+      expect(from !== null && from <= now).toBe(sees(now));
+      if (from === null) expect(sees(1e12)).toBe(false);
+      else if (from > now) {
+        expect(sees(from)).toBe(true);
+        expect(sees(from - 1)).toBe(false);
       }
     }),
   );
 });
 
 test("a release without a rollout is offered to nobody", () => {
-  const verdict = explainUpdate(graphOf(null), booted, () => 0, DAY);
-  expect(verdict).toEqual({ allowed: false, rule: "no-release", version: null, earliest: null });
+  expect(visibleGraph(graphOf(null), () => 0, DAY / SECOND).edges).toEqual([]);
 });
 
 test("only in profile fixed does each release begin with other hosts", () => {

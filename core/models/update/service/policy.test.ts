@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../../kernel/index.js";
 import {
-  type Following,
   type NebraskaPolicy,
   type OmahaEvent,
   placeOf,
@@ -13,6 +12,7 @@ import {
   updateService,
 } from "../index.js";
 import { APP, OPEN_POLICY, serviceConfig } from "../testing/world.js";
+import type { Following } from "./state.js";
 
 const OLD = "1.0.0";
 const NEW = "2.0.0";

@@ -1,10 +1,9 @@
 import { MINUTE, type Micros, type Outcome, SECOND, stepInPlace } from "../../../kernel/index.js";
+import type { UpdateConfig } from "../engine-state.js";
 import {
   applySlotFlags,
-  beginSlotWrite,
   bootOutcome,
   copySlots,
-  finishSlotWrite,
   installedSlots,
   type NebraskaPolicy,
   nextBoot,
@@ -19,7 +18,6 @@ import {
   type SlotName,
   type Slots,
   UPDATE_ENGINE_SLOTS,
-  type UpdateConfig,
   type UpdateEffect,
   type UpdateFact,
   type UpdateState,
@@ -28,6 +26,7 @@ import {
   updateService,
   type WriteVerdict,
 } from "../index.js";
+import { beginSlotWrite, finishSlotWrite } from "../slots.js";
 
 export const APP = "{e96281a6-d1af-4bde-9a0a-97b76e56dc57}";
 

@@ -64,7 +64,7 @@ export interface AgentDenial {
   /**
    * - `disabled`: the configuration switches updates off
    * - `lock-release`: the FleetLock server has not taken the reboot lock back
-   * - `no-update`: the graph server offers nothing; `explainUpdate` tells why
+   * - `no-update`: the graph server offers nothing
    * - `deploy`: the release could not be downloaded
    * - `window`: outside the weekly schedule
    * - `fleet-lock`: the FleetLock server has not given the lock

@@ -34,7 +34,6 @@ export {
 } from "./identity.js";
 export { readSettings, type ZincatiSettings } from "./settings.js";
 export {
-  describeNextWindow,
   isOpen,
   nextTime,
   type PeriodicSettings,

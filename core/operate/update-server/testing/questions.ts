@@ -1,8 +1,8 @@
 import type { NebraskaPolicy, OmahaEvent } from "../../../models/update/index.js";
+import { FCOS_APP_ID } from "../defaults.js";
 import {
   type Change,
   DEFAULT_POLICY,
-  FCOS_APP_ID,
   FLATCAR_APP_ID,
   firstChanges,
   type GroupSpec,

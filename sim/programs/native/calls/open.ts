@@ -1,7 +1,6 @@
 /** The calls that open files, and that change their size or make them durable. */
 
 import { type FileNode, isOfSdk, OpenFile } from "../../files/index.js";
-import { kept } from "../../runtime/index.js";
 import { AT, fail, MAY, O, S } from "../abi/index.js";
 import {
   absent,
@@ -147,7 +146,7 @@ function openOnDisk(
 
 /** An end waits until the other side is opened: see fifo(7). */
 function openFifo(thread: Thread, node: FileNode, flags: number): Result {
-  const pipe = kept(thread.kernel.host.fifos, node, () => new Pipe());
+  const pipe = thread.kernel.host.fifos.getOrInsertComputed(node, () => new Pipe());
   const access = flags & O.ACCMODE;
   if (access === O.WRONLY && flags & O.NONBLOCK && !pipe.has("isReadable")) fail("ENXIO");
   const end = new PipeEnd(pipe, access);

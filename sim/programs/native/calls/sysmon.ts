@@ -4,7 +4,6 @@
  * processor of Go (a P). Until then it may oversleep. See `sysmon` and `retake` in runtime/proc.go.
  */
 
-import { kept } from "../../runtime/index.js";
 import { callNumber } from "../abi/index.js";
 import type { Sleep, Sysmon, Thread, Wait } from "../kernel/index.js";
 import { goFunctionsOf } from "../stacks/index.js";
@@ -116,11 +115,11 @@ class DozingSysmon implements Sysmon {
     const { real } = thread;
     switch (real.get(R.call)) {
       case FUTEX:
-        return kept(this.#futexes, real.get(R.pc), () =>
+        return this.#futexes.getOrInsertComputed(real.get(R.pc), () =>
           goFunctionsOf(thread, 1).includes("runtime.futex"),
         );
       case EPOLL_PWAIT:
-        return kept(this.#epolls, real.argument(0, "int"), () =>
+        return this.#epolls.getOrInsertComputed(real.argument(0, "int"), () =>
           goFunctionsOf(thread, FRAMES).some((name) => NETPOLLER.test(name)),
         );
       default:

@@ -6,7 +6,6 @@
 import { basename } from "node:path";
 import { SPINS_MAX } from "../../../scenario/index.js";
 import { unless } from "../../files/index.js";
-import { kept } from "../../runtime/index.js";
 import { SIG } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
 import { isBreakpoint, R, type Tracee } from "../trace/index.js";
@@ -109,7 +108,7 @@ function instructionsOfLoop(real: Tracee): number[] {
   for (let step = 0; step < STEPS; step++) {
     if (!real.step()) return [];
     const [ip, sp] = [real.get(R.pc), real.get(R.sp)];
-    kept(seen, `${ip} ${sp}`, () => ({ ip, sp, visits: 0 })).visits++;
+    seen.getOrInsertComputed(`${ip} ${sp}`, () => ({ ip, sp, visits: 0 })).visits++;
     stackPointers.push(sp);
   }
   const usual = stackPointers.sort((a, b) => a - b)[STEPS / 2] ?? 0;

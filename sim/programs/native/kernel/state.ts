@@ -341,9 +341,7 @@ export function attached<Key extends object, State>(
   make: (key: Key) => State,
 ): (key: Key) => State {
   const states = new WeakMap<Key, State>();
-  return (key) => {
-    return states.getOrInsertComputed(key, () => make(key));
-  };
+  return (key) => states.getOrInsertComputed(key, make);
 }
 
 export const threadsOf = ({ tasks }: Kernel): Thread[] =>

@@ -1,5 +1,7 @@
 /** Lookups in tables that may be large, and damaged in any way. */
 
+import { countWhile } from "../../../../core/kernel/index.js";
+
 /** Null if reading fails. */
 export function tried<Value>(read: () => Value): Value | null {
   try {
@@ -30,13 +32,7 @@ export function lastAtMost(
   keyAt: (index: number) => number,
   wanted: number,
 ): number {
-  let [low, high] = [-1, count];
-  while (high - low > 1) {
-    const middle = Math.floor((low + high) / 2);
-    if (keyAt(middle) <= wanted) low = middle;
-    else high = middle;
-  }
-  return low;
+  return countWhile(count, (index) => keyAt(index) <= wanted) - 1;
 }
 
 /** Addresses, without `to`. */

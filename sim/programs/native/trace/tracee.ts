@@ -1,4 +1,3 @@
-import { kept } from "../../runtime/index.js";
 import {
   AT,
   callNumber,
@@ -202,7 +201,11 @@ export class Tracee implements Stopped {
   }
 
   callInTracer(code: Buffer, a: number, b: number): Buffer {
-    kept(ownFunctions, code, () => functionAt(new MemoryFile(code).mapAsCode()))(a, b, scratch.at);
+    ownFunctions.getOrInsertComputed(code, () => functionAt(new MemoryFile(code).mapAsCode()))(
+      a,
+      b,
+      scratch.at,
+    );
     return Buffer.from(scratch.bytes.subarray(0, 2 * WORD_BYTES));
   }
 

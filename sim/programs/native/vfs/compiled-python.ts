@@ -4,7 +4,7 @@
  */
 
 import { dirname, resolve } from "node:path/posix";
-import { kept, type ProgramRun } from "../../runtime/index.js";
+import type { ProgramRun } from "../../runtime/index.js";
 import { AT, NO_BYTES, O } from "../abi/index.js";
 import { attached, type Description, type Task, type Thread } from "../kernel/index.js";
 import { MadeUpFile } from "./open-files.js";
@@ -92,5 +92,8 @@ export function inheritCompiled(run: ProgramRun, earlier: CompiledFiles): void {
 export function compiledPythonOf({ kernel: { owner, container } }: Thread): CompiledPython {
   const { run, host } = owner;
   // Two images can have different sources under one path, with the same time.
-  return kept(byHost(run), `${host} ${container && owner.path}`, () => new CompiledPython());
+  return byHost(run).getOrInsertComputed(
+    `${host} ${container && owner.path}`,
+    () => new CompiledPython(),
+  );
 }

@@ -1,5 +1,4 @@
 import { type FileNode, type OpenFile, type Range, unless } from "../../files/index.js";
-import { kept } from "../../runtime/index.js";
 import { fail, NO_BYTES, O, PAGE_BYTES } from "../abi/index.js";
 import {
   attached,
@@ -109,7 +108,7 @@ export class DiskFile extends Seekable {
   }
 
   get locks(): FileLocks {
-    return kept(this.kernel.host.locks, this.node, () => new FileLocks());
+    return this.kernel.host.locks.getOrInsertComputed(this.node, () => new FileLocks());
   }
 
   /** Present for a large memfd. Only its pages in use count, as memory: .NET asks for 2 TB at its start. */

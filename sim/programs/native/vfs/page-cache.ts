@@ -12,7 +12,6 @@ import {
   type Range,
   type SharedMapping,
 } from "../../files/index.js";
-import { kept } from "../../runtime/index.js";
 import { type Kernel, memoriesOf, Timer } from "../kernel/index.js";
 import { type Area, MemoryFile } from "../trace/index.js";
 
@@ -64,7 +63,7 @@ export class PageCache {
     const { copy } = this.#cached(data);
     const { files, writeback } = this.#mappedBy(line);
     if (files.size === 0) writeback.set(line.now + WRITEBACK_NS, WRITEBACK_NS);
-    const mapped = kept(files, data, () => ({ copy, writer: null }));
+    const mapped = files.getOrInsertComputed(data, () => ({ copy, writer: null }));
     if (writer !== null && mapped.writer === null) {
       const bytes = ([from, to]: Range): Buffer =>
         copy.size > VIEWED_BYTES_MAX ? copy.read(to - from, from) : copy.view().subarray(from, to);
@@ -131,7 +130,7 @@ export class PageCache {
   }
 
   #mappedBy(line: Kernel): Mapped {
-    return kept(this.#byLine, line, () => ({
+    return this.#byLine.getOrInsertComputed(line, () => ({
       files: new Map(),
       sharedReal: new Set(),
       writeback: new Timer(line, () => this.#collect(line)),
@@ -139,7 +138,7 @@ export class PageCache {
   }
 
   #cached(data: FileData): Cached {
-    return kept(this.#files, data, () => {
+    return this.#files.getOrInsertComputed(data, () => {
       const copy = inMemory(data.latest);
       const follow = (from: number, to: number): void => {
         copy.resize(data.size);

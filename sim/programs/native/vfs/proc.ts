@@ -3,7 +3,7 @@
 import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
 import { FileNode, isOfSdk } from "../../files/index.js";
-import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
+import { SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
 import {
@@ -173,7 +173,7 @@ function entryOfProcess(thread: Thread, name: string, reader: Kernel): Entry | u
 const FOLDERS = new Map<string, Set<string>>();
 for (const file of Object.keys(MACHINE_FILES))
   for (let path = file; path !== "/"; path = dirname(path))
-    kept(FOLDERS, dirname(path), () => new Set()).add(basename(path));
+    FOLDERS.getOrInsert(dirname(path), new Set()).add(basename(path));
 
 /** Linux leaves the major number 60 to local use. */
 const SDK_DEVICE_NUMBER = 60 << 8;

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { ANONYMOUS_VOLUME, CONTAINER_FOLDERS } from "../../../runs/index.js";
 import { Disks, type Overlay } from "../../files/index.js";
-import { kept, type ProgramRun } from "../../runtime/index.js";
+import type { ProgramRun } from "../../runtime/index.js";
 import { fail } from "../abi/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
 
@@ -69,7 +69,7 @@ export function checkSharedListing(kernel: Kernel, folder: string): void {
 export function holdShared(kernel: Kernel, path: string): (() => void) | undefined {
   const key = keyOf(kernel, path);
   if (key === undefined) return undefined;
-  const holders = kept(holdersIn(kernel.owner.run), key, () => new Set());
+  const holders = holdersIn(kernel.owner.run).getOrInsert(key, new Set());
   const holder = { kernel };
   holders.add(holder);
   return () => void holders.delete(holder);
@@ -95,7 +95,7 @@ export function noteSharedChange(kernel: Kernel, path: string, isOfName: boolean
   const writers = writersIn(run);
   writersOfDisk.set(kernel.disk.overlay, writers);
   for (const changed of isOfName ? [key, `${folder}/`] : [key])
-    kept(writers, changed, () => new Set()).add(host);
+    writers.getOrInsert(changed, new Set()).add(host);
 }
 
 /** A lock excludes nobody on another host. Containers that only write a file would not meet otherwise. */
@@ -106,7 +106,7 @@ export function noteSharedLock(kernel: Kernel, path: string, isExclusive: boolea
   for (const conflicting of isExclusive ? [exclusive, shared] : [exclusive])
     checkUnchanged(kernel, conflicting, `locked ${path}`, "locked");
   const lockers = writersIn(kernel.owner.run);
-  kept(lockers, isExclusive ? exclusive : shared, () => new Set()).add(kernel.owner.host);
+  lockers.getOrInsert(isExclusive ? exclusive : shared, new Set()).add(kernel.owner.host);
 }
 
 /** For the claims of pods, the first write ends the run. */

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { REAL_ADDONS } from "../../../scenario/index.js";
-import { kept, outside, type Process, replace, turn } from "../../runtime/index.js";
+import { outside, type Process, replace, turn } from "../../runtime/index.js";
 import { reachOf } from "./addon-reach.js";
 
 const reaches = new Map<string, string | null>();
@@ -43,7 +43,7 @@ function nameOf(path: string): string {
 }
 
 const reachAt = (path: string): string | null =>
-  kept(reaches, path, () => outside(() => reachOf(readFileSync(path))));
+  reaches.getOrInsertComputed(path, () => outside(() => reachOf(readFileSync(path))));
 
 function stopUnlessHarmless(process: Process, path: string): void {
   const { run, host, unit, node } = process;

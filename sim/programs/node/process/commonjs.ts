@@ -8,7 +8,6 @@ import { compileFunction } from "node:vm";
 import type { Process } from "../../runtime/index.js";
 import {
   isUsers,
-  kept,
   noteSourceMap,
   outside,
   programFiles,
@@ -65,7 +64,9 @@ const resolved = new Map<string, string>();
 let requiring: Process | null = null;
 
 function cacheOf(process: Process | null): Cache {
-  return process === null ? sharedCache : kept(caches, process, () => Object.create(null));
+  return process === null
+    ? sharedCache
+    : caches.getOrInsertComputed(process, () => Object.create(null));
 }
 
 function requiredBy<T>(process: Process | null, task: () => T): T {
@@ -93,7 +94,7 @@ function inTurn<T>(task: () => T): T {
 function resolve(request: string, parent: Parent): string | null {
   if (isBuiltin(request)) return null;
   try {
-    return kept(resolved, `${parent?.filename}\0${request}`, () =>
+    return resolved.getOrInsertComputed(`${parent?.filename}\0${request}`, () =>
       requiredBy(null, () => loader._resolveFilename(request, parent, false)),
     );
   } catch {

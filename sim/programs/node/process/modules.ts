@@ -5,7 +5,6 @@ import vm from "node:vm";
 import type { Process, SimulatedProcess } from "../../runtime/index.js";
 import {
   isUsers,
-  kept,
   outside,
   programFiles,
   setWatched,
@@ -38,7 +37,7 @@ export function forgetSources(): void {
 }
 
 function resolve(specifier: string, parent: string): string {
-  return kept(resolved, `${parent} ${specifier}`, () =>
+  return resolved.getOrInsertComputed(`${parent} ${specifier}`, () =>
     outside(() => import.meta.resolve(specifier, parent)),
   );
 }
@@ -74,7 +73,7 @@ function commonJs(url: string, names: readonly string[], isMain: boolean): vm.Mo
 }
 
 function sharedModule(url: string): Promise<vm.Module> {
-  return kept(packages, url, () => whileLoading(() => importPackage(url)));
+  return packages.getOrInsertComputed(url, () => whileLoading(() => importPackage(url)));
 }
 
 async function namesOfPackage(url: string): Promise<string[] | null> {
@@ -152,18 +151,23 @@ export class Modules {
   }
 
   #get(url: string): Promise<vm.Module> {
-    if (url === "node:process") return kept(this.#own, url, () => this.#processModule());
-    if (url === this.#main) return kept(this.#own, url, () => this.#create(url));
+    if (url === "node:process")
+      return this.#own.getOrInsertComputed(url, () => this.#processModule());
+    if (url === this.#main) return this.#own.getOrInsertComputed(url, () => this.#create(url));
     const path = url.startsWith("file:") ? fileURLToPath(url) : null;
     // Node would load an addon at once, before a process could be asked whether it may.
     if (path?.endsWith(".node"))
-      return kept(this.#own, url, async () => commonJs(url, ["default"], false));
+      return this.#own.getOrInsertComputed(url, async () => commonJs(url, ["default"], false));
     if (path === null || isShared(path)) return sharedModule(url);
-    return kept(this.#own, url, () => (isUsers(path) ? this.#create(url) : this.#package(url)));
+    return this.#own.getOrInsertComputed(url, () =>
+      isUsers(path) ? this.#create(url) : this.#package(url),
+    );
   }
 
   async #package(url: string): Promise<vm.Module> {
-    const names = await kept(packageNames, url, () => whileLoading(() => namesOfPackage(url)));
+    const names = await packageNames.getOrInsertComputed(url, () =>
+      whileLoading(() => namesOfPackage(url)),
+    );
     return names === null ? this.#create(url) : commonJs(url, names, false);
   }
 
@@ -180,7 +184,9 @@ export class Modules {
   }
 
   async #create(url: string): Promise<vm.Module> {
-    const source = await kept(sources, url, () => whileLoading(() => readSource(url)));
+    const source = await sources.getOrInsertComputed(url, () =>
+      whileLoading(() => readSource(url)),
+    );
     const path = fileURLToPath(url);
     importedFiles.add(path);
     if (this.#process !== null && this.#isProgram(url)) programFiles.add(url).add(path);

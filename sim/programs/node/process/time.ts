@@ -2,6 +2,7 @@ import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import promises from "node:timers/promises";
 import type { Micros } from "../../../../core/kernel/index.js";
+import { abortError } from "../../files/index.js";
 import {
   replace,
   replaceValue,
@@ -126,11 +127,6 @@ function immediateDelay(process: SimulatedProcess): Micros {
 interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
   readonly ref?: boolean | undefined;
-}
-
-function abortError({ reason }: AbortSignal): Error {
-  const error = new Error("The operation was aborted", { cause: reason });
-  return Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
 }
 
 function wait<T>(

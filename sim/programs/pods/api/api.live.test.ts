@@ -14,7 +14,7 @@ import {
 import { IS_FULL } from "../../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../images/testing.js";
-import { apiPath } from "../../../scenario/index.js";
+import { apiPath } from "../../../scenario/api-programs.js";
 
 const { folder, at, file } = scratch();
 const RBAC = "rbac.authorization.k8s.io/v1";

@@ -1,6 +1,12 @@
 /** Orrery's own client of the real API. It runs on one host, so whatever cuts that host off also cuts off the client. */
 
-import { MINUTE, type Micros, type NodeIndex, SECOND } from "../../../../core/kernel/index.js";
+import {
+  MINUTE,
+  type Micros,
+  type NodeIndex,
+  parseJson,
+  SECOND,
+} from "../../../../core/kernel/index.js";
 import { connectStream } from "../../net/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
 import type { ApiObject, ApiReply } from "./kinds.js";
@@ -27,14 +33,6 @@ const TIMEOUT_OF_HOST: Micros = 2 * MINUTE;
 interface WatchEvent {
   readonly type: string;
   readonly object?: ApiObject;
-}
-
-function parsed<Value>(line: string): Value | undefined {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
 }
 
 /** `object` is undefined after a deletion, and `former` for a new one. */
@@ -155,7 +153,7 @@ export class ApiClient {
   #ask(request: ApiRequest, onReply: (status: number, reply: ApiReply) => void): void {
     let reply: ApiReply | undefined;
     const onLine = (line: string): void => {
-      reply ??= parsed<ApiReply>(line);
+      reply ??= parseJson(line) as ApiReply | undefined;
     };
     // The proxy answers with a plain text while the server is away.
     this.#exchange(request, onLine, (status) =>
@@ -171,7 +169,7 @@ export class ApiClient {
       const query = `watch=1&resourceVersion=${reply.metadata?.resourceVersion}`;
       const path = `${mirror.path}${mirror.path.includes("?") ? "&" : "?"}${query}`;
       const onLine = (line: string): void => {
-        const { type = "", object } = parsed<WatchEvent>(line) ?? {};
+        const { type = "", object } = (parseJson(line) ?? {}) as WatchEvent;
         if (object?.metadata?.name !== undefined) mirror.changed(type, object);
       };
       this.#exchange({ method: "GET", path }, onLine, again, true);

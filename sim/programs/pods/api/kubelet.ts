@@ -2,7 +2,6 @@
 
 import { type Micros, type NodeIndex, SECOND } from "../../../../core/kernel/index.js";
 import type { PodVolume } from "../../../scenario/index.js";
-import { kept } from "../../runtime/index.js";
 import { Sandbox } from "../sandbox.js";
 import { PodWorker, type Surroundings } from "../worker.js";
 import { ApiClient, type ApiRequest, type Mirror } from "./client.js";
@@ -134,7 +133,7 @@ export class Kubelet {
       else this.held.delete(uid);
     }
     for (const [uid, pod] of present) {
-      const held = kept(this.held, uid, (): Held => {
+      const held = this.held.getOrInsertComputed(uid, (): Held => {
         const past = { startTime: timeOf(this.shared.run), starts: [] };
         return { id: this.shared.newId(), pod, past, boot: {} };
       });

@@ -1,5 +1,7 @@
 /** Valid conversations, with the lines that `transcriptOf` must give for them. */
-import { type Answer, Conversation } from "../index.js";
+
+import { Conversation } from "../index.js";
+import type { Answer } from "../protocol.js";
 
 export type Write = readonly ["client" | "server", Buffer];
 type Part = string | Buffer;

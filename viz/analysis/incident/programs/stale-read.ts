@@ -1,5 +1,5 @@
 /** Tells a read of the built-in client that no order of the operations explains. */
-import type { Micros } from "../../../../core/kernel/index.js";
+import { type Micros, parseJson } from "../../../../core/kernel/index.js";
 import { fieldsOf, formatDuration, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { withoutLeftovers } from "./last-words.js";
@@ -61,11 +61,7 @@ export function registerHistoryOf(timeline: Timeline): RegisterOperation[] | nul
 }
 
 function saidIn({ data }: LoggedFact): ReturnType<typeof fieldsOf> {
-  try {
-    return fieldsOf(JSON.parse(textOf(data, "value")));
-  } catch {
-    return {};
-  }
+  return fieldsOf(parseJson(textOf(data, "value")));
 }
 
 const endOf = ({ result }: RegisterOperation): number => result?.seq ?? Infinity;

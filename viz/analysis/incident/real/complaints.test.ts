@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { importTexts } from "../../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../../adapters/explain/import/testing/import-texts.js";
 import { errorIn, fieldsOf } from "../../../../core/view/index.js";
 import { facts, Timeline } from "../../timeline/index.js";
 import { earlierIn, problemsIn, storyOf } from "../index.js";

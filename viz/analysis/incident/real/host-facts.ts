@@ -1,4 +1,4 @@
-import { MINUTE, type Micros } from "../../../../core/kernel/index.js";
+import { countWhile, MINUTE, type Micros } from "../../../../core/kernel/index.js";
 import { type LoggedKind, printable, textOf } from "../../../../core/view/index.js";
 import { cached, facts, isFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
 
@@ -69,27 +69,17 @@ export function around<Kind extends LoggedKind>(
   const lists = listsOf(timeline);
   const key = [host, ...kinds].join(" ");
   const all = lists.getOrInsertComputed(key, () => [...facts(timeline, kinds, 0, { host })]);
-  const next = countWhile(all, (fact) => fact.index <= index);
+  const count = (holds: (fact: LoggedFact) => boolean): number =>
+    countWhile(all.length, (i) => holds(all[i] as LoggedFact));
+  const next = count((fact) => fact.index <= index);
   const first = Math.max(
-    countWhile(all, (fact) => fact.at < at - before),
+    count((fact) => fact.at < at - before),
     next - AROUND_MAX,
   );
   const end = Math.min(
-    countWhile(all, (fact) => fact.at <= at + after),
+    count((fact) => fact.at <= at + after),
     next + AROUND_MAX,
   );
   const near = all.slice(first, next).reverse().concat(all.slice(next, end));
   return near.filter((fact) => isFact(fact, kinds));
-}
-
-/** Counts the facts at the beginning of a list for which a condition holds. It must hold for none of the later ones. */
-function countWhile(all: readonly LoggedFact[], holds: (fact: LoggedFact) => boolean): number {
-  let [low, high] = [0, all.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const fact = all[middle];
-    if (fact !== undefined && holds(fact)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

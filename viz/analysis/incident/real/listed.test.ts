@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { importTexts, redacted } from "../../../../adapters/explain/import/index.js";
+import { redacted } from "../../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../../adapters/explain/import/testing/import-texts.js";
 import { formatMarkdown } from "../../../report/markdown.js";
 import { Player } from "../../../tui/player.js";
 import { screenLines } from "../../../tui/screen.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../../adapters/explain/import/testing/import-texts.js";
 import { lanesOf } from "../../lanes/index.js";
 import { Timeline } from "../../timeline/index.js";
 import { storyOf } from "../index.js";

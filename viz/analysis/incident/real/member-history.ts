@@ -1,4 +1,4 @@
-import { type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { countWhile, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { compareNames, type LoggedKind, numberOf, textOf } from "../../../../core/view/index.js";
 import { cached, facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import type { Members } from "../members.js";
@@ -60,13 +60,7 @@ export const peerOf = ({ data }: LoggedFact): string =>
   textOf(data, "peer") || textOf(data, "from");
 
 function countBefore(sorted: readonly LoggedFact[], at: Micros): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle]?.at ?? at) < at) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countWhile(sorted.length, (i) => (sorted[i]?.at ?? at) < at);
 }
 
 /** What the members of a log went through, from the facts that members report themselves. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../../../../adapters/explain/import/index.js";
+import { importTexts } from "../../../../adapters/explain/import/testing/import-texts.js";
 import { Timeline } from "../../timeline/index.js";
 import { linesBesideSteps, storyOf } from "../index.js";
 import type { Story } from "../problems/problem.js";

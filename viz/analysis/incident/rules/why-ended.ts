@@ -38,7 +38,7 @@ function replacement(timeline: Timeline, host: string, index: number) {
   );
 }
 
-const hostDown: Rule = (timeline, question) => {
+export const hostDown: Rule = (timeline, question) => {
   const view = timeline.at(question.index).hosts.find(({ name }) => name === question.host);
   return view?.power === "up" ? null : question.ask("down");
 };

@@ -46,14 +46,9 @@ import {
   which,
 } from "./unit-reasons.js";
 import { lastOn, publication, versionAt } from "./why-down.js";
-import { isEtcdUnit } from "./why-ended.js";
+import { hostDown, isEtcdUnit } from "./why-ended.js";
 import { etcdOperated, stoppedByUnit } from "./why-operated.js";
 import { exited, lastWords, usesEtcd } from "./why-unit-exited.js";
-
-const hostDown: Rule = (timeline, question) => {
-  const view = timeline.at(question.index).hosts.find(({ name }) => name === question.host);
-  return view?.power === "up" ? null : question.ask("down");
-};
 
 /** No fault or operator has sent the signal, so a process of the host has. */
 const signalled: Rule = (timeline, question) => {

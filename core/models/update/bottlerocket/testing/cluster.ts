@@ -1,15 +1,14 @@
 import { MINUTE, type Micros, SECOND, stepInPlace } from "../../../../kernel/index.js";
 import {
   applySlotFlags,
-  beginSlotWrite,
   bootOutcome,
   copySlots,
-  finishSlotWrite,
   installedSlots,
   nextBoot,
   type SlotName,
   type Slots,
 } from "../../index.js";
+import { beginSlotWrite, finishSlotWrite } from "../../slots.js";
 import {
   addUpdate,
   BOTTLEROCKET_SLOTS,
@@ -91,7 +90,7 @@ export class Cluster {
   readonly #timers = new Map<string, Due>();
 
   constructor(operator: Partial<OperatorConfig> | null = null) {
-    const defaults = { maxConcurrent: 1, ownNode: null, healthGate: false };
+    const defaults = { maxConcurrent: 1 };
     this.operator = operator === null ? null : updateOperator.create({ ...defaults, ...operator });
   }
 

@@ -14,9 +14,7 @@ import {
 
 function cached<Value>(find: (history: History) => Value): (history: History) => Value {
   const values = new WeakMap<History, Value>();
-  return (history) => {
-    return values.getOrInsertComputed(history, () => find(history));
-  };
+  return (history) => values.getOrInsertComputed(history, find);
 }
 
 /** A new member has this long to start. */

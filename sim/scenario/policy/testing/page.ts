@@ -1,4 +1,4 @@
-import { KEY_ROWS, POLICY_KEYS } from "./keys.js";
+import { KEY_ROWS, POLICY_KEYS } from "../keys.js";
 
 /** The page is written by hand up to this line. */
 const MARK = "<!-- `npm run docs:policy` writes the rest from sim/scenario/policy/keys.ts. -->";

@@ -12,23 +12,22 @@ import type {
   V3Response,
   WatchMessage,
   WatchResponse,
-} from "../../../core/models/etcd/index.js";
-import type { CallName, CallRequest } from "../etcd-wire/index.js";
+} from "../../../../core/models/etcd/index.js";
+import type { CallRequest } from "../../etcd-wire/calls.js";
+import { readHeader } from "../../etcd-wire/fields.js";
+import type { CallName } from "../../etcd-wire/index.js";
 import {
   bytesAt,
-  failureOf,
   isWire,
-  pathOf,
-  readHeader,
-  readResponse,
   readWatchResponse,
   WATCH_PATH,
   type Wire,
-  watchRequestMessage,
-  writeRequest,
-} from "../etcd-wire/index.js";
-import type { MethodDefinition } from "./grpc-types.js";
-import { etcdMethods } from "./proto.js";
+} from "../../etcd-wire/index.js";
+import { failureOf, pathOf, watchRequestMessage } from "../../etcd-wire/testing/client-side.js";
+import { writeRequest } from "../../etcd-wire/testing/requests.js";
+import { readAnyResponse } from "../../etcd-wire/testing/responses.js";
+import type { MethodDefinition } from "../grpc-types.js";
+import { etcdMethods } from "../proto.js";
 
 /** The outcome of a call without a reply: its deadline expired, or the connection was refused or closed. */
 export interface NoReply {
@@ -89,7 +88,7 @@ export class EtcdGrpcClient {
     const name = request.op;
     const path = pathOf(name);
     const message = writeRequest(name, request);
-    const read = (answer: Wire): V3Response => readResponse(name, answer);
+    const read = (answer: Wire): V3Response => readAnyResponse(name, answer);
     return name === "lease-keep-alive"
       ? this.#firstOfStream(path, message, options, read)
       : this.#unary(path, message, options, read);

@@ -73,9 +73,8 @@ export function daemonMachine(
 ): Machine<ProcessConfig, ProcessState, ProcessStimulus, DaemonFact, ProcessEffect> {
   const { program } = definition;
   const guards = new WeakMap<readonly string[], AnyDaemon>();
-  const guardFor = (peers: readonly string[]): AnyDaemon => {
-    return guards.getOrInsertComputed(peers, () => guarded(definition, { peers, steps: "whole" }));
-  };
+  const guardFor = (peers: readonly string[]): AnyDaemon =>
+    guards.getOrInsertComputed(peers, () => guarded(definition, { peers, steps: "whole" }));
   return {
     name: "daemon",
     create({ others = [], ...copy }) {

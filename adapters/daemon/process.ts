@@ -120,14 +120,6 @@ function adviceOn(stimulus: AnyStimulus | undefined): string {
   return ` The message was ${valueText(message)}, from ${from}. Check that ${from} runs a version whose messages this one can read.`;
 }
 
-function deferred<Value>(): { readonly promise: Promise<Value>; resolve(value: Value): void } {
-  let resolve: (value: Value) => void = () => {};
-  const promise = new Promise<Value>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
-}
-
 class RealDaemon implements RunningDaemon<unknown, unknown> {
   readonly #program: string;
   readonly #host: string;
@@ -142,8 +134,8 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
   readonly #facts = new Outlet<DaemonFact>();
   readonly #logged = new Outlet<DaemonFact>();
   readonly #counts = { steps: 0, stored: 0 };
-  readonly #ready = deferred<boolean>();
-  readonly #closed = deferred<DaemonEnding>();
+  readonly #ready = Promise.withResolvers<boolean>();
+  readonly #closed = Promise.withResolvers<DaemonEnding>();
   #state: ProcessState | null = null;
   /** The facts of the current step as the daemon has pushed them. The guard turns each into one `host.daemon-said`. */
   #pushed: DaemonFact[] = [];

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { build, type OutputChunk } from "rolldown";
 import { thisProgram } from "../../adapters/files/orlog/index.js";
-import { bundleDashboard } from "../../viz/dashboard/assets.js";
+import { bundleDashboard } from "../../viz/dashboard/index.js";
 import { licencesOf, OPTIONAL_PARTS, SHARED_PACKAGES } from "./bundled-packages.js";
 import { pruneDeclarations } from "./declarations.js";
 import { Linker } from "./scripts.js";

@@ -146,12 +146,7 @@ function grouped(
   failures: readonly HostFailure[],
   key: "cause" | "platform",
 ): [string, HostFailure[]][] {
-  const groups = new Map<string, HostFailure[]>();
-  for (const failure of failures) {
-    const group = groups.get(failure[key]);
-    if (group === undefined) groups.set(failure[key], [failure]);
-    else group.push(failure);
-  }
+  const groups = Map.groupBy(failures, (failure) => failure[key]);
   return [...groups]
     .sort(([a, left], [b, right]) => right.length - left.length || compareNames(a, b))
     .slice(0, ENTRIES_MAX);

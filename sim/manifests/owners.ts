@@ -73,13 +73,11 @@ export function familiesAmong(all: readonly Named[], isChosen: (head: Named) => 
     // Many dumps leave out the ReplicaSets, whose names are those of their Deployments with a hash.
     return titled.get(`Deployment ${object.namespace}/${name.replace(/-[^-]+$/, "")}`);
   };
-  const members = new Map<Named, Named[]>();
-  for (const object of workloads) {
+  const members = Map.groupBy(workloads, (object) => {
     const parent = parentOf(object);
     // No workload has more than two levels above it.
-    const head = (parent && parentOf(parent)) ?? parent ?? object;
-    members.set(head, [...(members.get(head) ?? []), object]);
-  }
+    return (parent && parentOf(parent)) ?? parent ?? object;
+  });
   return workloads.flatMap((head) => {
     const own = members.get(head);
     if (own === undefined || !isChosen(head) || head.item.get("spec", "replicas").value === 0)

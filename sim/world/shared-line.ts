@@ -100,8 +100,7 @@ export class SharedLine {
 
 /** Sets max-min fair rates: the other hosts share the bandwidth that a slower host does not use. */
 function share(flows: readonly Flow[], { capacity, hostCapacity }: LineSettings): void {
-  const byHost = new Map<NodeIndex, Flow[]>();
-  for (const flow of flows) byHost.set(flow.node, [...(byHost.get(flow.node) ?? []), flow]);
+  const byHost = Map.groupBy(flows, ({ node }) => node);
   // Hosts with many transfers have the lowest rate for each, so they come first.
   const hosts = [...byHost.values()].sort((left, right) => right.length - left.length);
   let free = capacity;

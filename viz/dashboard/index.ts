@@ -6,4 +6,4 @@
  * `browser/` is the page itself, in React and d3. It has its own `tsconfig.json`, because it needs the types of the DOM.
  * It knows only the routes and types of `core/dashboard`. Read `browser/app.tsx` first.
  */
-export { dashboardAssets } from "./assets.js";
+export { bundleDashboard, dashboardAssets } from "./assets.js";

@@ -7,7 +7,7 @@
  *     const reply = await systemd.request({ call: "start", unit: "hello.service", mode: "replace" });
  *     if (!reply.ok) console.error(reply.message);
  *
- * Requests and replies are those of the modelled systemd in `core/models/systemd`, so a machine works with either.
+ * Requests and replies are those of the modelled systemd in `core/models/systemd`, so fleetd works with either.
  */
 
 export { BusError, type BusSignal, SystemBus } from "./bus.js";

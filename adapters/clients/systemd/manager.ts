@@ -1,8 +1,6 @@
 import { posix } from "node:path";
 import type { Observable } from "rxjs";
-import { unreachable } from "../../../core/kernel/index.js";
 import type {
-  KillSignal,
   SystemdReply,
   SystemdRequest,
   UnitStatus,
@@ -24,28 +22,6 @@ const UNIT_FOLDER = "/run/systemd/system";
  */
 const DEADLINE = { login: 30_000, daemon: 10_000, systemd: 120_000 } as const;
 const PING_EVERY_MS = 5_000;
-
-/** Numbers of Linux, which differ from those of macOS and the BSDs. */
-const SIGNAL_NUMBER: Readonly<Record<KillSignal, number>> = {
-  SIGHUP: 1,
-  SIGINT: 2,
-  SIGQUIT: 3,
-  SIGABRT: 6,
-  SIGKILL: 9,
-  SIGUSR1: 10,
-  SIGUSR2: 12,
-  SIGTERM: 15,
-};
-
-const METHOD = {
-  start: "StartUnit",
-  stop: "StopUnit",
-  restart: "RestartUnit",
-  "try-restart": "TryRestartUnit",
-  reload: "ReloadUnit",
-  "reload-or-restart": "ReloadOrRestartUnit",
-  "reload-or-try-restart": "ReloadOrTryRestartUnit",
-} as const;
 
 /** The systemd of one host: its manager over D-Bus, and its unit files. Requests are carried out in order. */
 export class LiveSystemd {
@@ -113,7 +89,7 @@ export class LiveSystemd {
     this.#bus.close();
   }
 
-  /** Carries out a request after all earlier ones. Never rejects: errors are replies. */
+  /** Carries out a request of fleetd after all earlier ones. Never rejects: errors are replies. */
   request(request: SystemdRequest): Promise<SystemdReply> {
     const reply = this.#last.then(() => this.#carryOut(request)).catch(failureOf);
     this.#last = reply;
@@ -130,64 +106,29 @@ export class LiveSystemd {
           await this.#manager("LinkUnitFiles", "asbb", [[path], true, true]);
         return DONE;
       }
-      case "write-drop-in": {
-        const folder = filePath(request.directory ?? UNIT_FOLDER, `${request.unit}.d`);
-        await this.#files.write(filePath(folder, request.name), request.text);
-        return DONE;
-      }
       case "remove-unit":
         return this.#removeUnit(request.unit, request.directory ?? UNIT_FOLDER);
       case "enable":
         return this.#enable(request.unit, request.runtime ?? false);
-      case "mask":
-        return this.#done("MaskUnitFiles", "asbb", [
-          [request.unit],
-          request.runtime ?? false,
-          true,
-        ]);
-      case "disable":
-        return this.#done("DisableUnitFiles", "asb", [[request.unit], request.runtime ?? false]);
-      case "unmask":
-        return this.#done("UnmaskUnitFiles", "asb", [[request.unit], request.runtime ?? false]);
-      case "link":
-        return this.#done("LinkUnitFiles", "asbb", [
-          [request.path],
-          request.runtime ?? false,
-          request.force ?? false,
-        ]);
       case "daemon-reload":
         await this.#manager("Reload", "", []);
         return DONE;
       case "start":
-      case "stop":
-      case "restart":
-      case "try-restart":
-      case "reload":
-      case "reload-or-restart":
-      case "reload-or-try-restart": {
+      case "stop": {
+        const method = request.call === "start" ? "StartUnit" : "StopUnit";
         this.#follower.awaitJob(request.unit, request.call);
-        const [path] = await this.#manager(METHOD[request.call], "ss", [
-          request.unit,
-          request.mode,
-        ]);
+        const [path] = await this.#manager(method, "ss", [request.unit, request.mode]);
         return { ok: true, call: "queued", job: Number(posix.basename(String(path))) };
       }
-      case "reset-failed":
-        return this.#done("ResetFailedUnit", "s", [request.unit]);
-      case "ref":
-        return this.#done("RefUnit", "s", [request.unit]);
-      case "kill":
-        return this.#done("KillUnit", "ssi", [
-          request.unit,
-          request.who,
-          SIGNAL_NUMBER[request.signal],
-        ]);
       case "list-units":
         return { ok: true, call: "units", units: await this.#list(request.units) };
       case "read-units":
         return { ok: true, call: "files", files: await this.#readUnits(request.directory) };
       default:
-        return unreachable(request);
+        throw new BusError(
+          "org.freedesktop.DBus.Error.NotSupported",
+          `fleetd makes no call ${request.call}`,
+        );
     }
   }
 
@@ -208,11 +149,6 @@ export class LiveSystemd {
     }
     await this.#files.remove(path);
     this.#follower.forget(unit);
-    return DONE;
-  }
-
-  async #done(member: string, signature: string, body: readonly unknown[]): Promise<SystemdReply> {
-    await this.#manager(member, signature, body);
     return DONE;
   }
 

@@ -309,7 +309,7 @@ export function logProblem(path: string, status: LogStatus): Diagnostic | null {
   };
 }
 
-function refuse(
+export function refuse(
   path: string,
   code: Diagnostic["code"],
   found: string,

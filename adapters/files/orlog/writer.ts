@@ -6,7 +6,7 @@ import {
   type Parsed,
 } from "../../../core/kernel/index.js";
 import { thisProgram } from "./build.js";
-import { type FilePlace, openLog } from "./reader.js";
+import { type FilePlace, openLog, refuse } from "./reader.js";
 import { type LogSink, openSink } from "./sink.js";
 import { writeProblem } from "./write-problem.js";
 
@@ -313,14 +313,7 @@ function resumeAt({ offset, sum }: FilePlace, records: number): Parsed<ResumePla
 }
 
 function cannotResume(path: string, found: string): Parsed<never> {
-  const position = { file: path, line: 1, column: 1 };
-  const expected = "a truncated log";
-  const advice = "Write to another file.";
-  const code = "E_LOG_WRITE";
-  return {
-    ok: false,
-    diagnostics: [{ code, severity: "error", position, found, expected, advice }],
-  };
+  return refuse(path, "E_LOG_WRITE", found, "a truncated log", "Write to another file.");
 }
 
 function isSystemError(error: unknown): boolean {

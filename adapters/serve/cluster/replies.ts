@@ -21,9 +21,7 @@ export class ReplyQueue {
 
   /** Adds a reply of a call. */
   push(call: number, deliver: () => void): void {
-    const waiting = this.#calls.get(call);
-    if (waiting === undefined) this.#calls.set(call, { deliveries: [deliver], next: 0 });
-    else waiting.deliveries.push(deliver);
+    this.#calls.getOrInsert(call, { deliveries: [], next: 0 }).deliveries.push(deliver);
   }
 
   /**

@@ -37,14 +37,9 @@ export class SystemdShadow implements SystemdPort {
         this.#states.delete(request.unit);
         return DONE;
       case "start":
-      case "restart":
-      case "reload-or-restart":
         return this.#queue(request.unit, "active", "running");
       case "stop":
         return this.#queue(request.unit, "inactive", "dead");
-      case "try-restart":
-      case "reload":
-        return { ok: true, call: "queued", job: ++this.#jobs };
       default:
         return DONE;
     }

@@ -35,11 +35,7 @@ export const durationsIn = (header: LogHeader, records: Iterable<FoldRecord>): D
   durationsOf(historyOf(header, records));
 
 export function durationsOf(history: History): Duration[] {
-  const hosts = new Map<string, Event[]>();
-  for (const event of history.events) {
-    if (!hosts.has(event.host)) hosts.set(event.host, []);
-    hosts.get(event.host)?.push(event);
-  }
+  const hosts = Map.groupBy(history.events, ({ host }) => host);
   const isCalm = calmIn(history.events);
   const own = [...hosts.values()].flatMap((events) => [
     ...boots(events),

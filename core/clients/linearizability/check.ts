@@ -101,13 +101,8 @@ function partsOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
 ): Part<State, Input, Output>[] {
-  const byKey = new Map<string, number[]>();
-  history.forEach((operation, index) => {
-    const key = model.partition?.(operation.input) ?? "";
-    const members = byKey.get(key);
-    if (members === undefined) byKey.set(key, [index]);
-    else members.push(index);
-  });
+  const keys = history.map(({ input }) => model.partition?.(input) ?? "");
+  const byKey = Map.groupBy(keys.keys(), (index) => keys[index] ?? "");
   return [...byKey]
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
     .map(([key, members]) => ({ key, members, search: null, standing: "running" }));

@@ -52,8 +52,6 @@ export interface HistoryVerdict {
   readonly model: ReturnType<typeof storeModel>;
   /** Number of operations whose outcome nobody observed. */
   readonly open: number;
-  /** Nobody observed some revision. Watches and past reads were then compared with only one of the possible orders. */
-  readonly hasGaps?: boolean;
   /** The findings that hold in every possible order. */
   readonly certain?: readonly HistoryFinding[];
 }
@@ -111,7 +109,6 @@ export function checkHistory(
     operations,
     model,
     open,
-    hasGaps: !isComplete,
     certain: inAnyOrder ?? findings,
   };
 }

@@ -22,23 +22,18 @@ import {
 /** Why the daemon refused a command. */
 type Refusal = "name-in-use" | "port-in-use" | "running" | "no-such-container";
 
-/**
- * Runs the docker client in a process.
- *
- * @returns false if the command has effects that are not modelled; nothing has changed then
- */
+/** Runs the docker client in a process. A command whose effects are not modelled changes nothing. */
 export function dockerClient(
   step: ContainerStep,
   { pid, unit, args, ends }: Extract<ContainerStimulus, { readonly kind: "docker" }>,
-): boolean {
+): void {
   const line = parseDocker(args);
-  if (line.kind === "other" || line.kind === "daemon") return false;
+  if (line.kind === "other" || line.kind === "daemon") return;
   if (line.kind === "usage") {
     end(step, pid, isDocker(step.state, 1, 10) ? 125 : 1);
-    return true;
+    return;
   }
   addClient(step, { pid, unit, command: line.command, ...(ends && { ends }) });
-  return true;
 }
 
 /** Performs a command as soon as the daemon serves. */

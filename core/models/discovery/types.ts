@@ -67,10 +67,6 @@ export interface DiscoveryClientConfig {
   readonly peerUrls: readonly string[];
   /** For a proxy: reads the members but does not register. */
   readonly observer?: boolean;
-  /** Timeout of a request; default 5 s. */
-  readonly requestTimeout?: Micros;
-  /** Attempts before giving up. The default is etcd's, which is practically unlimited. */
-  readonly maxRetries?: number;
 }
 
 export type DiscoveryStimulus = { readonly kind: "start" } | DiscoveryReplied | TimerFired;

@@ -114,12 +114,6 @@ function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: Etc
     case "peer-unreachable":
       losePeer(run, stimulus.peer, now, out);
       break;
-    case "snapshot-sent": {
-      run.snapshotsSent.delete(stimulus.to);
-      const outcome = stimulus.delivered ? "finished" : "failed";
-      reportSnapshot(run.node, stimulus.to, outcome, out.facts);
-      break;
-    }
     case "terminate":
       if (!beginStop(state, run, now, out)) break;
       finishStop(state, run, out);

@@ -54,10 +54,6 @@ const FIRST_PID = 200;
 
 /** systemd as PID 1 of one host, not running until the first `boot`. */
 function create(config: SystemdConfig): SystemdState {
-  const files = new Map<string, string>();
-  for (const { directory, name, text } of config.unitFiles ?? []) {
-    files.set(`${directory}/${name}`, text);
-  }
   return {
     hostname: config.hostname,
     machineId: config.machineId,
@@ -67,7 +63,7 @@ function create(config: SystemdConfig): SystemdState {
     ...(config.serviceWatchdogs === true ? { serviceWatchdogs: true } : {}),
     ...(config.reloadForgetsLimits === true ? { reloadForgetsLimits: true } : {}),
     ...(config.hashKey === undefined ? {} : { hashKey: config.hashKey }),
-    files,
+    files: new Map(),
     links: new Map(),
     units: new Map(),
     jobs: new Map(),

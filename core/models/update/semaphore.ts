@@ -1,5 +1,6 @@
 import { countWhile } from "../../kernel/index.js";
-import { compareUtf8, utf8 } from "./utf8.js";
+import { toBytes } from "../../text/go/index.js";
+import { compareUtf8 } from "./utf8.js";
 
 /** The reboot semaphore of a group. `semaphore + holders == max` unless it was edited by hand. */
 export interface Semaphore {
@@ -89,7 +90,7 @@ export function queryEscape(text: string): string {
     if (character === " ") escaped += "+";
     else if (UNRESERVED.test(character)) escaped += character;
     else {
-      for (const byte of utf8(character.codePointAt(0) ?? 0)) {
+      for (const byte of Array.from(toBytes(character), (each) => each.charCodeAt(0))) {
         escaped += `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
       }
     }

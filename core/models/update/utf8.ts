@@ -1,5 +1,3 @@
-import { encodeRune } from "../../text/go/index.js";
-
 /**
  * Compares texts by their UTF-8 bytes. This is the order of code points, not that of UTF-16 units.
  */
@@ -17,9 +15,4 @@ export function compareUtf8(a: string, b: string): number {
 function codePointRank(unit: number): number {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
-}
-
-/** Returns the UTF-8 bytes of a code point. As in Go, a lone surrogate counts as U+FFFD. */
-export function utf8(point: number): number[] {
-  return Array.from(encodeRune(point), (byte) => byte.charCodeAt(0));
 }

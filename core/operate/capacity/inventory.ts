@@ -1,4 +1,4 @@
-import type { PodSpec, Snapshot } from "../../models/kubernetes/index.js";
+import type { PodSpec, Snapshot, Taint, Toleration } from "../../models/kubernetes/index.js";
 
 /** The hosts of a cluster and their work, as read from a file or a recording. All numbers are whole. */
 export interface Inventory {
@@ -84,12 +84,6 @@ export interface InventoryHost {
   readonly gpus?: readonly number[];
 }
 
-export interface Taint {
-  readonly key: string;
-  readonly value: string;
-  readonly effect: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
-}
-
 export interface Pod {
   /** `namespace/name`, or the name in inputs without namespaces. */
   readonly name: string;
@@ -110,15 +104,6 @@ export interface PlacementRules {
   readonly tolerates: readonly Toleration[];
   /** Pods of the same set don't share a host, zone or rack. */
   readonly apart: readonly { readonly set: string; readonly domain: "host" | "zone" | "rack" }[];
-}
-
-export interface Toleration {
-  /** "" for every key. */
-  readonly key: string;
-  /** Null for every value. */
-  readonly value: string | null;
-  /** Null for every effect. */
-  readonly effect: Taint["effect"] | null;
 }
 
 export interface DisruptionBudget {

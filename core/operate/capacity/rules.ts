@@ -1,5 +1,5 @@
-import { covers } from "../../models/kubernetes/index.js";
-import type { InventoryHost, PlacementRules, Taint } from "./inventory.js";
+import { covers, type Taint } from "../../models/kubernetes/index.js";
+import type { InventoryHost, PlacementRules } from "./inventory.js";
 
 /** Whether a host takes new pods with these rules, if it has room. */
 export function accepts(host: InventoryHost, rules: PlacementRules): boolean {

@@ -108,7 +108,7 @@ export function switchGlobals(process: Tenant | null): void {
   }
   beforeLoad = null;
   present = process;
-  if (process !== null) exchange(changes.getOrInsert(process, new Map()));
+  if (process !== null) exchange(changes.getOrInsertComputed(process, () => new Map()));
 }
 
 /** Call it before a process runs a module, so that its patches of built-in objects are its own too. */

@@ -48,11 +48,7 @@ export function hostsBy(
   hosts: readonly ServedHost[],
   textOf: (host: ServedHost) => string,
 ): [string, ServedHost[]][] {
-  const groups = new Map<string, ServedHost[]>();
-  for (const host of hosts) {
-    const text = textOf(host);
-    if (groups.get(text)?.push(host) === undefined) groups.set(text, [host]);
-  }
+  const groups = Map.groupBy(hosts, (host) => textOf(host));
   return [...groups].sort(([, left], [, right]) => right.length - left.length);
 }
 

@@ -92,9 +92,7 @@ export function rolloutLines(scene: Scene, width: number, height: number): Line[
 function versionLines({ view }: Scene, width: number): Line[] {
   const hosts = view.hosts.filter((host) => !isTerminated(host) && host.version !== "");
   const versions = new Map<string, { running: number; ready: number }>();
-  const countOf = (version: string) => {
-    return versions.getOrInsert(version, { running: 0, ready: 0 });
-  };
+  const countOf = (version: string) => versions.getOrInsert(version, { running: 0, ready: 0 });
   for (const host of hosts) {
     countOf(host.version).running++;
     const staged = stagedSlot(host);

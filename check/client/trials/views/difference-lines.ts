@@ -81,9 +81,8 @@ function fieldLines(all: readonly Difference[], execution: number): string[] {
     (each) => !/^\((?:time|id)\)$/.test(each.token) && !isInOtherText(each, all),
   );
   const tier = TIERS.find((each) => telling.some(({ aspect }) => each.test(aspect)));
-  const fields = new Map<string, Difference[]>();
-  for (const each of tier ? telling.filter(({ aspect }) => tier.test(aspect)) : all)
-    fields.set(nameOf(each), [...(fields.get(nameOf(each)) ?? []), each]);
+  const shown = tier ? telling.filter(({ aspect }) => tier.test(aspect)) : all;
+  const fields = Map.groupBy(shown, (each) => nameOf(each));
   const lines = [...fields].map(([name, differences]) =>
     withWords(fieldLine(name, differences), execution),
   );

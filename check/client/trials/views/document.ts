@@ -68,11 +68,9 @@ function treeOf(element: Element, depth: number): unknown {
   const children = element.childNodes.filter(isElement).filter(isSeen);
   const text = textOf(element.childNodes);
   if (children.length === 0) return text || undefined;
-  const groups = new Map<string, Element[]>();
-  for (const [place, child] of children.entries()) {
-    const name = CELL.test(child.tagName) ? `cell-${place + 1}` : nameOf(child);
-    groups.getOrInsert(name, []).push(child);
-  }
+  const groups = Map.groupBy(children, (child, place) =>
+    CELL.test(child.tagName) ? `cell-${place + 1}` : nameOf(child),
+  );
   const fields = [...groups].map(([name, group]) => {
     const trees = group.map((child) => treeOf(child, depth + 1));
     return [name, trees.length > 1 || ITEM.test(name) ? trees : trees[0]];

@@ -37,11 +37,6 @@ export type EtcdStimulus =
   | { readonly kind: "peer-message"; readonly from: RaftId; readonly message: PeerMessage }
   /** The transport could not deliver to a peer. Optional, because raft also notices. */
   | { readonly kind: "peer-unreachable"; readonly peer: RaftId }
-  /**
-   * Whether a snapshot message was delivered. Optional: members confirm snapshots, and an unconfirmed one
-   * counts as lost after 5 s.
-   */
-  | { readonly kind: "snapshot-sent"; readonly to: RaftId; readonly delivered: boolean }
   | {
       readonly kind: "client-request";
       /** Unique among the requests of this process. */

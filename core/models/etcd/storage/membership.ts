@@ -3,7 +3,7 @@ import { quorumOf } from "../../../rules/policy/index.js";
 import type { RaftId } from "../../raft/index.js";
 import type { Member } from "../api/index.js";
 import { type V3Failure, v3Failure } from "../api/index.js";
-import { utf8Bytes } from "./proto-bytes.js";
+import { hexBytes, utf8Bytes } from "./proto-bytes.js";
 
 /** The members of the cluster; replicated. Source: etcd 3.4 etcdserver/api/membership. */
 export interface Membership {
@@ -214,12 +214,4 @@ export function mayRemoveVoter(membership: Membership, id: string): boolean {
   const rest = listMembers(membership).filter((member) => !member.learner && member.id !== id);
   const started = rest.filter((member) => member.name !== "").length;
   return rest.length > 0 && started >= quorumOf(rest.length);
-}
-
-function hexBytes(hex: string): string {
-  let bytes = "";
-  for (let i = 0; i < hex.length; i += 2) {
-    bytes += String.fromCharCode(Number.parseInt(hex.slice(i, i + 2), 16));
-  }
-  return bytes;
 }

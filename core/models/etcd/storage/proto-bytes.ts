@@ -39,9 +39,13 @@ export function utf8Bytes(text: string): string {
 
 /** Encodes 64 bits, highest byte first. */
 export function bigEndian(value: number | bigint): string {
-  const hex = BigInt(value).toString(16).padStart(16, "0");
+  return hexBytes(BigInt(value).toString(16).padStart(16, "0"));
+}
+
+/** The bytes that pairs of hex digits stand for. */
+export function hexBytes(hex: string): string {
   let bytes = "";
-  for (let i = 0; i < 16; i += 2) {
+  for (let i = 0; i < hex.length; i += 2) {
     bytes += String.fromCharCode(Number.parseInt(hex.slice(i, i + 2), 16));
   }
   return bytes;

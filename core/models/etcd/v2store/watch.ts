@@ -41,15 +41,14 @@ export function addWatcher(watchers: V2Watchers, key: string, watcher: V2Watcher
   watchers.keys.set(watcher.id, key);
 }
 
-/** Removes a watcher; false if it does not exist. */
-export function removeWatcher(watchers: V2Watchers, id: number): boolean {
+/** Removes a watcher, if it exists. */
+export function removeWatcher(watchers: V2Watchers, id: number): void {
   const key = watchers.keys.get(id);
-  if (key === undefined) return false;
+  if (key === undefined) return;
   watchers.keys.delete(id);
   const rest = (watchers.byKey.get(key) ?? []).filter((watcher) => watcher.id !== id);
   if (rest.length === 0) watchers.byKey.delete(key);
   else watchers.byKey.set(key, rest);
-  return true;
 }
 
 /** Notifies the watchers of the changed key and of all directories above it. */

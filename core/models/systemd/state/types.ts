@@ -11,24 +11,12 @@ import type {
   ProcessReady,
 } from "./process.js";
 
-/**
- * A unit file or drop-in and its location. `directory` is absolute; `name` may contain one `/`, as
- * in `x.service.d/10-a.conf`.
- */
-export interface UnitFileSource {
-  readonly directory: string;
-  readonly name: string;
-  readonly text: string;
-}
-
 /** Settings of a host's systemd. */
 export interface SystemdConfig {
   /** The host name (`%H`). */
   readonly hostname: string;
   /** The machine ID (`%m`): 32 lowercase hex digits. */
   readonly machineId: string;
-  /** Files in /etc before the first boot. The vendor's units are part of `boot`. */
-  readonly unitFiles?: readonly UnitFileSource[];
   /** DefaultTimeoutStartSec. Default: 90 s. */
   readonly defaultTimeoutStart?: Micros;
   /** DefaultTimeoutStopSec. Default: 90 s. */

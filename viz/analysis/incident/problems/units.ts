@@ -334,11 +334,8 @@ const isShownAsFailed = ({ to, failures }: Lapse): boolean =>
 
 /** Units that did not run on their host: one problem for each unit, with all its hosts. */
 export function hostUnitProblems(timeline: Timeline): Problem[] {
-  const units = new Map<string, Lapse[]>();
-  for (const lapse of lapses(timeline)) {
-    if (!isHarm(timeline, lapse)) continue;
-    units.getOrInsert(lapse.unit, []).push(lapse);
-  }
+  const harmful = lapses(timeline).filter((lapse) => isHarm(timeline, lapse));
+  const units = Map.groupBy(harmful, ({ unit }) => unit);
   return [...units].flatMap(([unit, all]) => {
     const hosts = [...new Set(all.map(({ host }) => host))].sort(compareNames);
     const loops = hosts.flatMap((host) =>

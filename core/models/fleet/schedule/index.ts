@@ -9,9 +9,9 @@
  * ```
  *
  * Go's map order decides some of fleet's choices. A `PassOrder` makes it explicit, so that it can be
- * chosen, seeded and recorded. `IncrementalEngine` makes the same decisions from changes alone, and
- * `passOutcomes` lists all results that are possible. `agentTasks` has an agent's steps from the units it
- * runs to those it should run, and `explainUnit` explains the placement of one unit.
+ * chosen, seeded and recorded. `IncrementalEngine` makes the same decisions from changes alone.
+ * `agentTasks` has an agent's steps from the units it runs to those it should run, and `explainUnit`
+ * explains the placement of one unit.
  */
 
 export { ableToRun, hasMetadata, type NamedUnit } from "./able-to-run.js";

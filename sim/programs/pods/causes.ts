@@ -84,7 +84,9 @@ interface History {
   isStale?: boolean;
   awaited?: PodService | undefined;
   /** When it last found no pod behind the Service of another workload, and why. */
-  lack?: Dated;
+  lack?: Dated | undefined;
+  /** The container, while its readiness probe fails. */
+  unready?: PodContainer | undefined;
 }
 
 export class Causes {
@@ -159,11 +161,17 @@ export class Causes {
     if (awaited === undefined || !hasPort || selectsPod(awaited, pod.workload)) return;
     const eviction = this.#recentAmong(this.#evictions, awaited, EVICTION_LASTS);
     const text = eviction === undefined ? miss.cause : `after ${eviction}, ${miss.cause}`;
-    this.#historyOf(pod, unit.replace(/.*\//, "")).lack = { at: this.run.at, text };
-    // The kubelet reports only the first failure of a probe.
-    const blocked = this.#blocked.get(pod.workload);
-    if (blocked !== undefined && blocked.at > this.run.at - REMEMBERED)
-      this.#blocked.set(pod.workload, { ...blocked, at: this.run.at });
+    const history = this.#historyOf(pod, unit.replace(/.*\//, ""));
+    history.lack = { at: this.run.at, text };
+    // The kubelet reports only the first failure of a probe, which may have met the pod that was stopping.
+    if (history.unready !== undefined) this.#noteBlocked(pod, history.unready, history);
+  }
+
+  /** Forgets why a pod was unready, so that its next outage gets its own reason. */
+  ready(sandbox: Sandbox): void {
+    this.#blocked.delete(sandbox.workload);
+    for (const { name } of sandbox.workload.containers)
+      Object.assign(this.#historyOf(sandbox, name), { lack: undefined, unready: undefined });
   }
 
   /** Notes that a pod was told to stop. */
@@ -333,8 +341,10 @@ export class Causes {
     else if (reason === "killed" && event.action === "livenessProbe" && !container.startupProbe)
       history.harm = { cause: text, fix: { kind: "startupProbe", workload } };
     else if (reason === "killed" || reason === "exited") history.harm = { cause: text };
-    if (reason === "probe-failed" && event.action === "readinessProbe")
+    if (reason === "probe-failed" && event.action === "readinessProbe") {
+      history.unready = container;
       this.#noteBlocked(sandbox, container, history);
+    }
     if (reason === "hook-failed") history.hook = text;
     if (reason === "grace-expired") this.#noteKill(sandbox, container.name, text);
     this.run.record(this.run.simulation.name(sandbox.node), "kubelet.event", {

@@ -175,6 +175,7 @@ export class PodWorker {
     const { sandbox, around } = this;
     const tell = (): void => {
       this.status = status;
+      if (status === "ready") around.causes.ready(sandbox);
       around.report(this);
     };
     if (status !== "gone") {

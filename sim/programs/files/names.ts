@@ -65,6 +65,7 @@ export function unlink(disk: Disk, owner: Process, path: string): void {
 interface Removal {
   readonly recursive?: unknown;
   readonly force?: unknown;
+  readonly isSync?: boolean;
 }
 
 export function rmdir(disk: Disk, owner: Process, path: string, options?: Removal): void {
@@ -81,7 +82,9 @@ export function rmdir(disk: Disk, owner: Process, path: string, options?: Remova
 export function rm(disk: Disk, owner: Process, path: string, options?: Removal): void {
   disk.changeNames(owner, "rm", path, (set) => {
     const find = () => disk.overlay.find(path, false);
-    const place = options?.force ? unless(find, "ENOENT") : find();
+    // Of Node's three forms, only a recursive `rmSync` takes a path below a file for a missing one.
+    const below = options?.isSync && options.recursive ? (["ENOTDIR"] as const) : [];
+    const place = options?.force ? unless(find, "ENOENT", ...below) : find();
     if (place === undefined) return;
     if (place.node.isDirectory && !options?.recursive)
       throw Object.assign(fileError("EISDIR", "rm", [path]), { code: "ERR_FS_EISDIR" });

@@ -61,7 +61,10 @@ function take(
 
 /** Performs a function of `node:fs` at once. */
 export function performNow(owner: Process, name: string, given: readonly unknown[]): unknown {
-  const procedure = procedureOf(name, given);
+  const procedure = procedureOf(
+    name,
+    name === "rm" ? [given[0], { ...Object(given[1]), isSync: true }] : given,
+  );
   let step = procedure.next();
   while (step.done !== true) {
     if (!survives(owner, step.value)) return unwind(owner);

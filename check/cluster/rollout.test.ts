@@ -115,7 +115,7 @@ function stateless(ports: number[], environment = {}, read = "GET /") {
     .rollout(file("policy.yaml", "reboot: { max_reboots: 1, wait: 2s }"), { failures: 0 });
 }
 
-test.runIf(IS_FULL)("failed requests are blamed on the reboot that was under way", async () => {
+test("failed requests are blamed on the reboot that was under way", async () => {
   await expect(stateless([5000, 5100]).check(ONE)).rejects.toThrow(
     /rebooting back failed \d\d requests, which got "502".*back began to reboot.*"GET \/" at front\d got "502"/s,
   );
@@ -148,7 +148,7 @@ test.runIf(IS_FULL)(
       {},
       cluster({ accept: ["b"] }),
     );
-    const { rollouts } = await standby.rollout(at("policy.yaml")).check(ONE);
+    const { rollouts } = await standby.rollout(at("policy.yaml"), { outage: "10s" }).check(ONE);
     expect(rollouts?.requests?.worst.groups).toMatchObject([{ step: "rebooting", hosts: ["a"] }]);
   },
 );

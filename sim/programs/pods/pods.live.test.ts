@@ -232,7 +232,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       expect([open.code, open.out]).toEqual([
         1,
         expect.stringMatching(
-          /^Failed \(requests fail for .*draining node-.* db has no disruption budget.*kured polled every 10.0 s/s,
+          /^Failed \(.*\): draining node-.* db has no disruption budget.*kured polled every 10.0 s/s,
         ),
       ]);
       expect((await shellIn(folder, "orrery verify kured.orlog")).code).toBe(0);

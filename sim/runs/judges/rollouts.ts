@@ -179,8 +179,10 @@ export class Rollouts implements RunJudge {
       ]);
     }
     if (this.audits?.brokenAt(at, ends)) return null;
-    if (outage === null || outage.time <= outageMax)
-      return this.#requests?.brokenAt(at, failuresMax) ?? null;
+    const failures = this.#requests?.brokenAt(at, failuresMax) ?? null;
+    if (outage === null || outage.time <= outageMax) return failures;
+    // The user's own limit goes before the default one, and its sentence names the cause.
+    if (given === undefined && failures !== null) return failures;
     const what = this.scenario.workload?.onlyReads ? "requests" : "writes";
     const limit = formatDuration(outageMax);
     const excess =

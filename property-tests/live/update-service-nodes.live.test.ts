@@ -318,11 +318,15 @@ describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control pl
       const nodeName = await nodeWithPod();
       kubectl("label", "namespace/orrery", "pod-security.kubernetes.io/enforce=restricted");
       kubectl("apply", "--warnings-as-errors", "-f", MANIFESTS);
+      // The gate has been admitted too, and its pod must not be taken for that of the service.
+      kubectl("scale", "deployment/orrery-gate", "-n=orrery", "--replicas=0");
       // Nothing here provisions a volume, for which the scheduler would wait.
       const deployment = item("Deployment", { name: "orrery", namespace: "orrery" });
       await lab.api.patch(deployment, { spec: { template: { spec: { nodeName } } } });
       const own = () =>
-        [...lab.pods.values()].find((pod) => pod.metadata.namespace === "orrery" && isReady(pod));
+        [...lab.pods.values()].find(
+          (pod) => /^orrery-(?!gate-)/.test(pod.metadata.name) && isReady(pod),
+        );
       const { uid = "" } = (await lab.until("its pod", own, 100)).metadata;
       const args = kubectl("get", "deployment/orrery", "-n=orrery", "-o=jsonpath={..args[-1]}");
       const policy = join(folder, "shipped.yaml");

@@ -145,7 +145,7 @@ test.skipIf(!IS_FULL || whyNot("databases"))(
       `orrery check -w 1 --procfile Triggers --ports 5000 --tests '${tests}'`,
     );
     expect([code, out]).toEqual([
-      0,
+      3,
       expect.stringMatching(
         /^\? +POST \/audit .*rows of audit cannot be put back.*\nok +POST \/tags/m,
       ),

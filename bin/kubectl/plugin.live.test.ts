@@ -61,7 +61,7 @@ const DRAINS: readonly (readonly [readonly PodName[], string, number, string?])[
     "--ignore-daemonsets=true --force=1 --delete-emptydir-data",
     0,
   ],
-  [["foreign"], "--ignore-daemonsets", 1],
+  [["foreign"], "--ignore-daemonsets", 0],
   [["orphan"], "--ignore-daemonsets", 1],
   [["mirror", "ended", "ended-daemon"], "-n shop --chunk-size=1 -v=0 --dry-run=none", 0],
   [["bare"], "--force=false", 1],

@@ -351,7 +351,7 @@ export interface Owner {
   readonly startTime?: Micros;
   /** A further replica may not start, because its pods have claims or its namespace has a quota. */
   readonly isConfined?: true;
-  /** A DaemonSet that the cluster doesn't have in the group `apps`. kubectl 1.34 looks there even for one of OpenKruise. */
+  /** A DaemonSet of the group `apps` that the cluster doesn't have. */
   readonly isMissing?: true;
   /** A DaemonSet that a file lacks, although it lists others of that namespace. */
   readonly mayBeMissing?: true;

@@ -42,7 +42,7 @@ export function waitsForSibling(cluster: Cluster, pod: Pod, siblings: Iterable<n
 }
 
 /**
- * The kind of an owner as `Owner` has it. OpenKruise has a DaemonSet of its own, whose pods are evicted like any others, but see `isMissing`.
+ * The kind of an owner as `Owner` has it. OpenKruise has a DaemonSet of its own, whose pods are evicted like any others.
  *
  * @param apiVersion - "" if the reference has none
  */

@@ -344,11 +344,9 @@ export class SnapshotReader {
     { kind, name }: Controller,
     namespace: string,
   ): Pick<Owner, "isMissing" | "mayBeMissing"> {
-    if (!/^DaemonSet\b/.test(kind) || this.#daemonSets.has(name)) return {};
+    if (kind !== "DaemonSet" || this.#daemonSets.has(name)) return {};
     if (this.liveKinds.has("daemonset")) return { isMissing: true };
-    return kind === "DaemonSet" && this.#daemonSetNamespaces.has(namespace)
-      ? { mayBeMissing: true }
-      : {};
+    return this.#daemonSetNamespaces.has(namespace) ? { mayBeMissing: true } : {};
   }
 
   /** A refusal that the objects explain is left to the model, in which new room can end it. */

@@ -42,8 +42,8 @@ function run(line: string, cwd: string, path: string): Ended {
   const env = { ...process.env, PATH: path, NO_COLOR: "1" };
   const ended = spawnSync("sh", ["-c", line], { cwd, env, encoding: "utf8", timeout: 600_000 });
   const output = ended.stdout
-    .replaceAll(resolve(cwd), "/work")
-    .replaceAll(resolve(), "/work")
+    .replaceAll(resolve(cwd), "/project")
+    .replaceAll(resolve(), "/project")
     .replace(/ +$/gm, "");
   return { output, errors: ended.stderr, code: ended.status };
 }

@@ -61,6 +61,7 @@ list_steps() {
 conclude() {
   awk '$1 ~ /\// && $3 >= 1 { printf "%7.1f s  %s\n", $3, $1 }' "$outputs/results" | sort -n
   cat "$outputs/failures"
+  grep -a ' FAIL ' "$outputs/failures" | sort -u
   awk '
     !($1 in outcomes) || $2 != "passed" { outcomes[$1] = $2 }
     END {

@@ -23,10 +23,7 @@ import { SYNC_STEPS } from "./testing/sync-steps.js";
 const { at } = scratch();
 /** The rarest outcomes of the model need several unlikely draws. */
 const SEEDS_MAX = 20_000;
-/**
- * One try may keep more than it must, because the kernel can commit by itself at any time. A write that races with a sync
- * of its page is kept in about half of all tries. The tries end at the first loss.
- */
+/** One try may keep more than it must, because the kernel can commit by itself at any time. The tries end at the first loss. */
 const TRIES_FOR_A_LOSS = 60;
 /** The soak passes a fresh seed. */
 const IS_SOAK = process.env.ORRERY_TEST_SEED !== undefined;
@@ -52,13 +49,17 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
   });
   afterAll(() => disk.remove());
 
-  const real: Perform = (name, ...given) => {
-    if (name === "wait")
-      return Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS);
-    return SYNC_STEPS.includes(name)
-      ? execFileSync(at("sync-steps"), [name, ...given.map(String), disk.inFlight])
-      : Reflect.get(fs, `${name}Sync`)(...given);
-  };
+  /** The step `race` writes once so many writes of its sync have ended. */
+  const racingAfter =
+    (writes: number): Perform =>
+    (name, ...given) => {
+      if (name === "wait")
+        return Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS);
+      return SYNC_STEPS.includes(name)
+        ? execFileSync(at("sync-steps"), [name, ...given, disk.counters, writes].map(String))
+        : Reflect.get(fs, `${name}Sync`)(...given);
+    };
+  const real = racingAfter(0);
 
   function realOutcome(task: (folder: string) => void) {
     const folder = `${disk.folder}/files`;
@@ -131,7 +132,8 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
     const tryOnce = () =>
       kept.push(
         realOutcome((folder) => {
-          play(real, folder, steps);
+          // A write to a page in flight may reach the disk with it each time, so every other try waits for that page.
+          play(racingAfter(kept.length % 2), folder, steps);
           written = contents(real, folder);
         }),
       );

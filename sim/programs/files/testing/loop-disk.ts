@@ -31,14 +31,14 @@ export class LoopDisk {
     run("sync", "-f", this.folder);
   }
 
-  /** The file with the numbers of reads and writes in flight. */
-  get inFlight(): string {
-    return `/sys/block/${this.#device}/inflight`;
+  /** The file with the numbers of reads and writes, ended and in flight. */
+  get counters(): string {
+    return `/sys/block/${this.#device}/stat`;
   }
 
   /** Returns once no write is in flight. */
   settle(): void {
-    while (/[1-9]/.test(readFileSync(this.inFlight, "utf8")));
+    while (/[1-9]/.test(readFileSync(`/sys/block/${this.#device}/inflight`, "utf8")));
   }
 
   /** The device fails all writes during `task`. */
@@ -54,7 +54,7 @@ export class LoopDisk {
   /** Calls `read` with the folder of a recovered copy. */
   afterPowerLoss<Result>(read: (folder: string) => Result): Result {
     const [copy, folder] = [join(this.#top, "copy"), join(this.#top, "after")];
-    const counters = (): string => readFileSync(`/sys/block/${this.#device}/stat`, "utf8");
+    const counters = (): string => readFileSync(this.counters, "utf8");
     // A copy during which the kernel has written is of no single moment.
     for (
       let before = "";

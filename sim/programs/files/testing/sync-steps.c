@@ -1,7 +1,8 @@
-// The steps of power-loss.live.test.ts that Node cannot take: sync-steps STEP FILE NUMBER LETTER INFLIGHT
+// The steps of power-loss.live.test.ts that Node cannot take: sync-steps STEP FILE NUMBER LETTER COUNTERS WRITES
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -16,10 +17,17 @@ static void *sync_file(void *_) {
   return NULL;
 }
 
-static int is_in_flight(int counters) {
-  char text[64] = "";
+// Of a disk, as in Linux's Documentation/block/stat.rst.
+struct writes {
+  long ended, in_flight;
+};
+
+static struct writes writes_of(int counters) {
+  char text[256] = "";
+  struct writes writes = {};
   pread(counters, text, sizeof text - 1, 0);
-  return strpbrk(text, "123456789") != NULL;
+  sscanf(text, "%*d %*d %*d %*d %ld %*d %*d %*d %ld", &writes.ended, &writes.in_flight);
+  return writes;
 }
 
 int main(int _, char **words) {
@@ -33,9 +41,11 @@ int main(int _, char **words) {
   if (!strcmp(step, "race")) {
     pthread_t thread;
     int counters = open(words[5], O_RDONLY);
+    long awaited = writes_of(counters).ended + atol(words[6]);
     pthread_create(&thread, NULL, sync_file, NULL);
-    // Once the disk is busy, the sync has chosen its pages.
-    while (!is_synced && !is_in_flight(counters));
+    // Once the disk is busy, the sync has chosen its pages. The race comes after WRITES of them have ended.
+    while (!is_synced && !writes_of(counters).in_flight);
+    while (!is_synced && writes_of(counters).ended < awaited);
     pwrite(fd, letters, sizeof letters, number < 0 ? size : number);
     return pthread_join(thread, NULL);
   }

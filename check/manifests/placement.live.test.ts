@@ -50,9 +50,9 @@ test.skipIf(whyNot("databases"))(
       expect([code, err]).toEqual([expect.toBeOneOf([0, 1]), expect.anything()]);
       const { node, ...rehearsed } = firstDrainIn(at("run.orlog"));
       const plan = await warmShellIn(folder, `orrery plan drain dump.json --node ${node} --json`);
-      const [{ verdict, homeless }]: [NodeDrain] = JSON.parse(plan.out).drains;
-      // The order of the evictions decides these.
-      fc.pre(verdict !== "depends");
+      const [{ verdict, homeless, unsure }]: [NodeDrain] = JSON.parse(plan.out).drains;
+      // The order of the evictions and the scheduler's ties decide these.
+      fc.pre(verdict !== "depends" && unsure.length === 0);
       expect(rehearsed).toEqual({
         isBlocked: verdict !== "drains",
         pending: rehearsed.pending && new Set(homeless.map(({ pod }) => workloadOf(pod))),

@@ -105,6 +105,18 @@ test("a drain that ends only if the right pod gets the last place depends on cha
   expect(first(snapshot([3, 1], all))?.verdict).toBe("depends");
 });
 
+test("a pod that has room only if the scheduler puts another one right is unsure, however the nodes are ordered", () => {
+  const all = [...pods(spec("other", 1), [0], 1), ...pods(spec("web", 2), [0])];
+  const unsureWith = (cpus: number[]) =>
+    first(snapshot(cpus, all, []))?.unsure.map(({ pod }) => pod);
+  // The small pod takes the emptier node if it comes first.
+  expect([unsureWith([3, 2, 1]), unsureWith([3, 1, 2])]).toEqual([["web-0"], ["web-0"]]);
+  const reversed = first(snapshot([3, 2, 1], all.toReversed(), []));
+  expect(reversed).toMatchObject({ verdict: "drains", homeless: [], unsure: [{ pod: "web-0" }] });
+  // Here all choices have the same result.
+  expect([unsureWith([3, 2, 2]), unsureWith([3, 3]), unsureWith([3, 1, 1])]).toEqual([[], [], []]);
+});
+
 test("what the snapshot doesn't say makes a drain unknown only if it could block it", () => {
   const unsure = spec("web", 1, { doubts: ["its volume is missing"] });
   expect(first(snapshot([2, 2], pods(unsure, [0, 0])))?.verdict).toBe("unknown");

@@ -16,6 +16,7 @@ import {
 } from "./drain.js";
 import { gateWaitOf } from "./gates.js";
 import {
+  competeForRoom,
   idleBudgets,
   interruptedBy,
   isOrphan,
@@ -186,6 +187,8 @@ type Outcome = Required<
     readonly lockedOut: readonly string[];
     /** The pool of each node that the drain has made it add. */
     readonly grown: readonly NodePool[];
+    /** Other choices of the scheduler might leave a replacement without room, or give it room. */
+    readonly isTight: boolean;
   };
 
 function judge(
@@ -228,6 +231,7 @@ function judge(
   if (verdict === "drains" && lockedOut.size > 0) [verdict, doubts] = ["unknown", [...lockedOut]];
   const hangsIfPacked =
     isOpen && verdict === "drains" && run(0, { choice: "fullest" }).blockers.length > 0;
+  if (verdict === "drains" && likely.isTight) unsure.push(...placedByChance(likely, run, tries));
   const notReady = nodes.map((node) => cluster.node(node)).filter(({ isReady }) => !isReady);
   return {
     nodes: nodes.map((node) => cluster.node(node).name),
@@ -249,6 +253,21 @@ function judge(
     ...(hangsIfPacked && { hangsIfPacked }),
     unsure: [...unsure, ...likely.unsure],
   };
+}
+
+/** The scheduler breaks ties at random, and kubectl evicts all pods at once. Returns the pods that lack room in only some such drains. */
+function placedByChance(
+  likely: Outcome,
+  run: (attempt: number, more: Partial<Behaviour>) => Outcome,
+  tries: number,
+): NodeDrain["unsure"] {
+  const doubt = "that depends on where the scheduler puts the other pods";
+  for (let attempt = 1; attempt <= tries; attempt++) {
+    const { crowded } = run(attempt, { choice: "best" });
+    if (crowded.length > 0 !== likely.crowded.length > 0)
+      return [...likely.crowded, ...crowded].map((pod) => ({ pod, doubt }));
+  }
+  return [];
 }
 
 function verdictOf(
@@ -342,8 +361,10 @@ function outcomeOf(
       if (isRemoved && (isOrphan(pod) || isStray)) lost.push(pod.name);
     };
     const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options, shuffle));
-    const homeless = isShuffled ? [] : plane.waiting.filter((id) => id >= first);
-    const replacements = isShuffled ? [] : cluster.pods.slice(first);
+    // A try with noise only asks whether the drain ends.
+    const isBrief = behaviour.choice === "near-best";
+    const homeless = isBrief ? [] : plane.waiting.filter((id) => id >= first);
+    const replacements = isBrief ? [] : cluster.pods.slice(first);
     homeless.push(
       ...replacements.flatMap((pod, i) => (pod.awaitsDisk && isLive(pod) ? first + i : [])),
     );
@@ -362,6 +383,7 @@ function outcomeOf(
       grown: addedNodes(cluster).flatMap((node) =>
         earlier.has(node) ? [] : (poolOf(cluster, node) ?? []),
       ),
+      isTight: !isShuffled && competeForRoom(cluster, replacements),
       gated: waits.map(({ text }) => text),
       lockedOut: waits.flatMap(({ isLockedOut, text }) => (isLockedOut ? text : [])),
       blockers,

@@ -85,6 +85,16 @@ export function lacksRoom(cluster: Cluster, spec: PodSpec): boolean {
   return allowed.length > 0 && !allowed.some((node) => fit.passes(node));
 }
 
+/** Whether one of these pods fits on fewer further nodes than the others could take from it. */
+export function competeForRoom(cluster: Cluster, pods: readonly Pod[]): boolean {
+  return [...new Set(pods.map(({ spec }) => spec))].some((spec) => {
+    const fit = new Fit(cluster, spec);
+    const rivals = pods.length - 1;
+    const places = fit.candidates.values().filter((node) => fit.passes(node));
+    return places.take(rivals).toArray().length < rivals;
+  });
+}
+
 /** The budgets that select no pod, which mostly means a mistake in their labels or their namespace. */
 export function idleBudgets(cluster: Cluster): string[] {
   const specs = new Set(cluster.pods.filter(isLive).map(({ spec }) => spec));

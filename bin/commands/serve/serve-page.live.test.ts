@@ -12,7 +12,7 @@ if (isSkipped) console.log("skipped: chromium is not installed");
 
 /** The page of `serve update/groups --web`, on a clock that the test moves. All hosts run 1010.0.0. */
 async function open(width: number) {
-  const served = serve(shipped("update/groups"));
+  const served = serve(shipped("update/groups"), { hasPlanner: true });
   served.wait(30);
   const server = await serveForTest({ source: served.source, assets: dashboardAssets() });
   const page = await BrowserPage.open(

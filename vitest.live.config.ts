@@ -30,6 +30,7 @@ export default defineConfig({
         fsModuleCache: false,
         server: { deps: { external: [BUILT_FILES] } },
         environment: "node",
+        setupFiles: ["property-tests/testing/seed.ts"],
         sequence: { groupOrder: groupOrder + 1 },
         testTimeout: 1_800_000,
         hookTimeout: 1_800_000,

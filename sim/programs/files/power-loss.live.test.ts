@@ -132,7 +132,7 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
     const tryOnce = () =>
       kept.push(
         realOutcome((folder) => {
-          // A write to a page in flight may reach the disk with it each time, so every other try waits for that page.
+          // A fast disk mostly keeps a write to a page in flight, so every other try waits until that page is written.
           play(racingAfter(kept.length % 2), folder, steps);
           written = contents(real, folder);
         }),

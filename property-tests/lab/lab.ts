@@ -61,6 +61,8 @@ export async function labUp(
   ensureBridge(settings);
   const hosts = Array.from({ length: count }, (_, i) => labHost(settings, i + 1));
   const paths = labPaths(settings);
+  if (settings.isInMemory && !vm && !existsSync(paths.hosts))
+    run("mount", "--mkdir", "-t", "tmpfs", "-o", "size=4g,mode=755", "tmpfs", paths.hosts);
   const line = typeof etcd === "string" ? etcd : "3.4";
   const cluster = { members: etcd ? hosts : [], line, isK3s: k3s };
   const diskOf = ({ name }: LabHost) => join(paths.host(name), "disk");
@@ -88,6 +90,7 @@ export async function labUp(
 export async function labDown(settings: LabSettings): Promise<void> {
   for (const name of hostNames(settings)) await labKill(settings, name);
   const paths = labPaths(settings);
+  if (settings.isInMemory) spawnSync("umount", ["--lazy", paths.hosts]);
   rmSync(paths.hosts, { recursive: true, force: true });
   if (hasLink(settings.bridge)) run("ip", "link", "del", settings.bridge);
 }

@@ -12,6 +12,8 @@ export interface LabSettings {
   readonly bridge: string;
   /** First three octets of the lab's /24. */
   readonly network: string;
+  /** Whether the containers' disks are in memory. On one disk, a busy neighbour stalls the syncs of all hosts at once. */
+  readonly isInMemory: boolean;
 }
 
 /** A host of the lab: a container that boots its own systemd. */
@@ -39,6 +41,7 @@ export function labSettings(environment: NodeJS.ProcessEnv): LabSettings {
     instance: instance && `lab${instance}`,
     bridge: `orrery0${instance}`,
     network: `10.77.${instance || 0}`,
+    isInMemory: false,
   };
 }
 
@@ -50,6 +53,7 @@ export function testLabSettings(environment: NodeJS.ProcessEnv): LabSettings {
     instance: `test${number}`,
     bridge: `orrery1${number}`,
     network: `10.78.${number || 0}`,
+    isInMemory: true,
   };
 }
 

@@ -1,9 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { EtcdGrpcClient } from "../../adapters/clients/etcd/testing/grpc-client.js";
-import { EtcdServer } from "./etcd-server.js";
+import { EtcdServer, memoryFolder } from "./etcd-server.js";
 import { etcdctlVersion, runScript, type Step, type Target } from "./etcdctl.js";
 import { whyNot } from "./needs.js";
 import { Orrery, until } from "./program.js";
@@ -29,7 +28,8 @@ let model: Cluster;
 
 beforeAll(async () => {
   if (reason !== null) return;
-  folder = mkdtempSync(join(tmpdir(), "orrery-serve-test-"));
+  // In memory like etcd's data, because etcdctl 2 sends a write again if a sync delays the reply by 2 s.
+  folder = mkdtempSync(join(memoryFolder(), "orrery-serve-test-"));
   servers = await EtcdServer.cluster(NAMES);
   orrery = new Orrery(
     "serve",

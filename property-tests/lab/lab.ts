@@ -61,6 +61,7 @@ export async function labUp(
   ensureBridge(settings);
   const hosts = Array.from({ length: count }, (_, i) => labHost(settings, i + 1));
   const paths = labPaths(settings);
+  // Not /dev/shm, which may be too small or forbid running the hosts' programs.
   if (settings.isInMemory && !vm && !existsSync(paths.hosts))
     run("mount", "--mkdir", "-t", "tmpfs", "-o", "size=4g,mode=755", "tmpfs", paths.hosts);
   const line = typeof etcd === "string" ? etcd : "3.4";

@@ -51,7 +51,9 @@ async function medianSeconds(
 
 async function secondsUntil(words: readonly string[], text: string, home: string): Promise<number> {
   const command = `stty cols 140 rows 40; echo $$; exec ${words.map(quoteWord).join(" ")}`;
-  const env = { ...process.env, HOME: home, SHELL: "/bin/sh", TERM: "xterm-256color" };
+  // lnav writes its sample formats into the folder of its settings.
+  const folders = { HOME: home, XDG_CONFIG_HOME: home };
+  const env = { ...process.env, ...folders, SHELL: "/bin/sh", TERM: "xterm-256color" };
   const terminal = spawn("script", ["-qc", command, "/dev/null"], { env });
   let shown = "";
   for await (const bytes of terminal.stdout) {

@@ -159,7 +159,7 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/serve": ["cluster", "page fleetctl members"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
   check: [
-    "search client",
+    "search client plan",
     "report procfile queue thread",
     "compose",
     "project",

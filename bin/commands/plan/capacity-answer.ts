@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { badValue } from "../../../adapters/files/input/index.js";
 import { readQuantity } from "../../../adapters/inventory/index.js";
+import { capacityProperties } from "../../../check/plan/index.js";
 import {
   type Diagnostic,
   type JudgedProperty,
@@ -28,10 +29,9 @@ import { saveOutput } from "../../output/index.js";
 import { type DataFlags, dataText } from "../../terminal/data.js";
 import { accept } from "../../terminal/refuse.js";
 import { outputWidth } from "../../terminal/width.js";
+import type { AcceptFlags } from "./accept.js";
 import { cheapestRows } from "./capacity-cheapest.js";
-import { capacityProperties } from "./capacity-properties.js";
 import type { TypedLimit } from "./limits.js";
-import type { AcceptFlags } from "./properties.js";
 
 /** Values of the options of `orrery plan capacity`, as they were typed. */
 export interface CapacityFlags extends AcceptFlags, DataFlags {

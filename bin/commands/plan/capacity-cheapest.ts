@@ -1,3 +1,4 @@
+import { capacityProperties } from "../../../check/plan/index.js";
 import type { JudgedProperty } from "../../../core/kernel/index.js";
 import {
   type CapacityForecast,
@@ -8,7 +9,6 @@ import {
 } from "../../../core/operate/capacity/index.js";
 import { changedPoolsText, mayNodesHelp } from "../../../viz/plan/index.js";
 import { commandLine } from "../../terminal/invocation.js";
-import { capacityProperties } from "./capacity-properties.js";
 
 type Row = readonly [label: string, text: string];
 

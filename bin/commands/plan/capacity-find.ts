@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { readPrices, wholeFile } from "../../../adapters/inventory/index.js";
+import { capacityProperties } from "../../../check/plan/index.js";
 import { parseSelector } from "../../../core/models/kubernetes/index.js";
 import {
   type CapacityQuestion,
@@ -25,7 +26,6 @@ import {
   type Origin,
   readQuestion,
 } from "./capacity-answer.js";
-import { capacityProperties } from "./capacity-properties.js";
 import { refuseFlag, withoutCredential } from "./inventory.js";
 
 /**

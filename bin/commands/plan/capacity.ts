@@ -1,12 +1,13 @@
 import { Command, Option } from "commander";
+import { CAPACITY_PROPERTIES_HELP } from "../../../check/plan/index.js";
 import { PACKINGS } from "../../../core/operate/capacity/index.js";
 import { wholeNumber } from "../../flags/option-table.js";
 import { declareOutputs } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
+import { acceptOption, EXIT_CODES_HELP } from "./accept.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { planNodes, typedWords } from "./capacity-find.js";
-import { CAPACITY_PROPERTIES_HELP } from "./capacity-properties.js";
 import {
   fetchInventory,
   type InventoryFlags,
@@ -15,7 +16,6 @@ import {
   originRows,
 } from "./inventory.js";
 import { addCapacityLimit, CAPACITY_LIMITS_HELP } from "./limits.js";
-import { acceptOption, EXIT_CODES_HELP } from "./properties.js";
 import { refuseUnused } from "./unused-options.js";
 
 const repeated = (text: string, before: readonly string[] = []): string[] => [...before, text];

@@ -9,9 +9,9 @@ import {
 import type { Limit } from "../../../core/operate/plan/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
 import type { DataFlags } from "../../terminal/data.js";
+import { type AcceptFlags, acceptOption } from "./accept.js";
 import type { InventoryFlags } from "./inventory.js";
 import { addLimit } from "./limits.js";
-import { type AcceptFlags, acceptOption } from "./properties.js";
 
 export interface DrainFlags extends AcceptFlags, DataFlags, InventoryFlags {
   readonly node?: readonly string[];

@@ -7,6 +7,7 @@ import {
   withReplacements,
   withVerdicts,
 } from "../../../adapters/twin/dry-run/index.js";
+import { DRAIN_PROPERTIES_HELP, drainProperties } from "../../../check/plan/index.js";
 import type { Judgement, Micros } from "../../../core/kernel/index.js";
 import { globMatches, judgeProperties } from "../../../core/kernel/index.js";
 import {
@@ -33,6 +34,7 @@ import { shellLine } from "../../terminal/invocation.js";
 import { withProgress } from "../../terminal/progress.js";
 import { refuseIn } from "../../terminal/refuse.js";
 import { outputWidth } from "../../terminal/width.js";
+import { EXIT_CODES_HELP } from "./accept.js";
 import {
   type DrainFlags,
   drainOptions,
@@ -41,7 +43,6 @@ import {
   optionsOf,
   skipAfterOf,
 } from "./drain-flags.js";
-import { DRAIN_PROPERTIES_HELP, drainProperties } from "./drain-properties.js";
 import { gateOf, shutsGate, withoutGatePods, withStorage } from "./gate.js";
 import {
   clusterOf,
@@ -51,7 +52,6 @@ import {
   openInventory,
   originRows,
 } from "./inventory.js";
-import { EXIT_CODES_HELP } from "./properties.js";
 
 const UNTIMED =
   "how long pods take beyond what their probes, hooks and earlier starts show, which may also use up --timeout";

@@ -7,6 +7,7 @@ import {
   kubectlFor,
 } from "../../../adapters/clients/kubernetes/index.js";
 import { listCluster } from "../../../adapters/inventory/index.js";
+import { DRAIN_PROPERTIES_HELP } from "../../../check/plan/index.js";
 import { DAY, MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
@@ -15,7 +16,6 @@ import { Interruption } from "../../terminal/interruption.js";
 import { refuseIn } from "../../terminal/refuse.js";
 import { judgeDrains } from "./drain.js";
 import { type DrainFlags, drainOptions } from "./drain-flags.js";
-import { DRAIN_PROPERTIES_HELP } from "./drain-properties.js";
 import { type GateAnswer, keepGate } from "./gate-keeper.js";
 import { logInAsPod, openInventory, refuseFlag, serviceAccountOption } from "./inventory.js";
 

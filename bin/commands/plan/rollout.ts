@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { SEED_MAX } from "../../../adapters/files/input/index.js";
+import { ROLLOUT_PROPERTIES_HELP, rolloutProperties } from "../../../check/plan/index.js";
 import { type JudgedProperty, judgeProperties } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import type { Limit, RolloutForecast } from "../../../core/operate/plan/index.js";
@@ -34,6 +35,7 @@ import { type DataFlags, formatOption, printData } from "../../terminal/data.js"
 import { conclude } from "../../terminal/exit.js";
 import { packageVersion } from "../../terminal/package.js";
 import { withProgress } from "../../terminal/progress.js";
+import { type AcceptFlags, acceptOption, EXIT_CODES_HELP } from "./accept.js";
 import { withoutTimesOf } from "./durations.js";
 import {
   fetchInventory,
@@ -45,8 +47,6 @@ import {
 } from "./inventory.js";
 import { addLimit, LIMITS_HELP } from "./limits.js";
 import { BUILT_IN_POLICIES, type NamedPolicy, openPolicies } from "./policies.js";
-import { type AcceptFlags, acceptOption, EXIT_CODES_HELP } from "./properties.js";
-import { ROLLOUT_PROPERTIES_HELP, rolloutProperties } from "./rollout-properties.js";
 import { refuseUnused } from "./unused-options.js";
 
 interface RolloutFlags extends AcceptFlags, InventoryFlags, DataFlags {

@@ -1,5 +1,6 @@
 /** A second search for the cheapest nodes. It shares nothing with `findNodes` but the forecast and its verdict. */
 import { readInventory, readPrices } from "../../../../adapters/inventory/index.js";
+import { capacityProperties } from "../../../../check/plan/index.js";
 import { judgeProperties } from "../../../../core/kernel/index.js";
 import { forecastParts } from "../../../../core/operate/capacity/capacity-forecast.js";
 import {
@@ -10,7 +11,6 @@ import {
 } from "../../../../core/operate/capacity/index.js";
 import { accept } from "../../../terminal/refuse.js";
 import { type CapacityFlags, readQuestion } from "../capacity-answer.js";
-import { capacityProperties } from "../capacity-properties.js";
 import { type GeneratedCluster, type Machine, pricesText } from "./generated-clusters.js";
 
 /** The nodes of one pool in one zone. */

@@ -1,10 +1,9 @@
-import type { JudgedProperty } from "../../../core/kernel/index.js";
-import type { DrainForecast, NodeDrain } from "../../../core/models/kubernetes/index.js";
-import type { LimitResult } from "../../../core/operate/plan/index.js";
-import { counted, namesText, plural } from "../../../core/view/index.js";
-import { drainAnswer, type InputRemarks, limitText } from "../../../viz/plan/index.js";
-import type { DrainFlags } from "./drain-flags.js";
-import { CLAIMS, property } from "./properties.js";
+import type { JudgedProperty } from "../../core/kernel/index.js";
+import type { DrainForecast, NodeDrain } from "../../core/models/kubernetes/index.js";
+import type { LimitResult } from "../../core/operate/plan/index.js";
+import { counted, namesText, plural } from "../../core/view/index.js";
+import { drainAnswer, type InputRemarks, limitText } from "../../viz/plan/index.js";
+import { CLAIMS, property } from "./property.js";
 
 export const DRAIN_PROPERTIES_HELP = `
 Properties:
@@ -15,11 +14,21 @@ Properties:
   storage       for a gate: no attached volume loses its last healthy replica
   outages       the limit of --require`;
 
+/** The options of a drain that decide which properties apply. */
+interface DrainQuestion {
+  /** Only whether `kubectl drain` would succeed. */
+  readonly predictsKubectl?: boolean | undefined;
+  /** Whether the drain may begin now. */
+  readonly gate?: boolean | undefined;
+  /** That of `kubectl drain`, in µs. */
+  readonly timeout?: number | undefined;
+}
+
 /** Judges drains by the default properties, and by the limits of `--require`. */
 export function drainProperties(
   forecast: DrainForecast,
   input: InputRemarks,
-  flags: DrainFlags,
+  flags: DrainQuestion,
 ): JudgedProperty[] {
   const { drains, pods } = forecast;
   const answer = drainAnswer(forecast, input);

@@ -1,15 +1,15 @@
-import type { JudgedProperty } from "../../../core/kernel/index.js";
-import type { LimitResult, RolloutForecast } from "../../../core/operate/plan/index.js";
-import { namesText, plural } from "../../../core/view/index.js";
-import { isSureHang } from "../../../sim/plan/index.js";
+import type { JudgedProperty } from "../../core/kernel/index.js";
+import type { LimitResult, RolloutForecast } from "../../core/operate/plan/index.js";
+import { namesText, plural } from "../../core/view/index.js";
+import { isSureHang } from "../../sim/plan/index.js";
 import {
   hangClause,
   limitText,
   NO_MEMBERS,
   quorumClause,
   shortfallClause,
-} from "../../../viz/plan/index.js";
-import { CLAIMS, property } from "./properties.js";
+} from "../../viz/plan/index.js";
+import { CLAIMS, property } from "./property.js";
 
 export const ROLLOUT_PROPERTIES_HELP = `
 Properties, besides the limits:

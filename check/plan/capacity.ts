@@ -1,5 +1,5 @@
-import type { JudgedProperty } from "../../../core/kernel/index.js";
-import { canGrow } from "../../../core/models/kubernetes/index.js";
+import type { JudgedProperty } from "../../core/kernel/index.js";
+import { canGrow } from "../../core/models/kubernetes/index.js";
 import {
   type CapacityForecast,
   type CapacityLimit,
@@ -9,10 +9,10 @@ import {
   type JudgedLimit,
   judgeLimit,
   judgeRoom,
-} from "../../../core/operate/capacity/index.js";
-import { counted, namesText, plural } from "../../../core/view/index.js";
-import { lostVolumesText } from "../../../viz/plan/index.js";
-import { CLAIMS, property } from "./properties.js";
+} from "../../core/operate/capacity/index.js";
+import { counted, namesText, plural } from "../../core/view/index.js";
+import { lostVolumesText } from "../../viz/plan/index.js";
+import { CLAIMS, property } from "./property.js";
 
 export const CAPACITY_PROPERTIES_HELP = `
 Properties, besides the limits. A limit replaces the property of its name:

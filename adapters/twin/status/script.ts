@@ -49,7 +49,7 @@ any "$R"/run/reboot-required "$R"/run/reboot-needed && { cat "$R/run/reboot-requ
 part failed systemctl list-units --state=failed --plain --no-legend --full`;
 
 /**
- * A script of POSIX `sh` that prints the status of a host. It needs no terminal, and only dnf writes anything: its log. It runs as root if `sudo`
+ * A script of POSIX `sh` that prints the status of a host. It needs no terminal, and changes nothing. It runs as root if `sudo`
  * asks for no password, and otherwise reads what the user may read.
  */
 export function statusScript(options: ScriptOptions = {}): string {

@@ -1,24 +1,34 @@
-/** Whether a host with rpm has updated a package that needs a reboot. RHEL and its relatives write no `/run/reboot-required`. */
+/**
+ * Whether a host with rpm has updated a package that needs a reboot. RHEL and its relatives write no `/run/reboot-required`.
+ *
+ * `dnf needs-restarting` makes the same comparison, but must not be asked: that of dnf5 writes `/run/reboot-required`, for which
+ * kured reboots the host.
+ */
 import type { Look } from "../look.js";
 
-/** As `NEED_REBOOT` of dnf-plugins-core, without the kernels, which are compared by their versions. */
-const CORE = "glibc linux-firmware systemd dbus dbus-broker dbus-daemon";
+/** `CORE_PACKAGE_NAMES` in `libdnf5/rpm/package_query.cpp` of dnf5 5.4, which includes `NEED_REBOOT` of dnf 4. */
+const CORE = [
+  "kernel kernel-core kernel-PAE kernel-rt kernel-smp kernel-xen linux-firmware microcode_ctl",
+  "glibc gnutls openssl-libs systemd udev hal dbus dbus-broker dbus-daemon",
+].join(" ");
 
-/** Without repositories, dnf downloads nothing and needs no cache. SUSE is left out, because zypper writes `/run/reboot-needed`. */
+/**
+ * Prints the names that drop-ins add, for dnf 4 and for dnf5. A local file of dnf5 replaces the packaged one of its name. Lines that
+ * are no name are skipped, so that rpm takes none for an option.
+ */
+const DROP_INS = `for f in "$R"/etc/dnf/plugins/needs-restarting.d/*.conf "$R"/etc/dnf/suggest-reboot.d/*.conf "$R"/usr/share/dnf5/suggest-reboot.d/*.conf; do
+  case $f in "$R"/usr/*) [ ! -e "$R/etc/dnf/suggest-reboot.d/\${f##*/}" ] || continue;; esac
+  sed -n 's/^[[:space:]]*\\([[:alnum:]_][[:alnum:]._+-]*\\)[[:space:]]*$/\\1/p' "$f"; echo
+done 2>/dev/null`;
+
+/** SUSE is left out, because zypper writes `/run/reboot-needed`. */
 export const CORE_PACKAGES_SCRIPT = `if have rpm && ! have dpkg && ! have zypper; then
-if have dnf; then part needs-restarting dnf -C --disablerepo='*' needs-restarting -r
-elif have needs-restarting; then part needs-restarting needs-restarting -r; else out=; fi
-case $out in *'Reboot is '*|*'Reboot should '*) ;; *) part rpm rpm -q --qf '%{INSTALLTIME} %{NAME}\\n' ${CORE};; esac
+added=$(${DROP_INS})
+part rpm rpm -q --qf '%{INSTALLTIME} %{NAME}\\n' ${CORE} $added
 fi`;
 
 /** Returns their names. If that cannot be told, the look gets the reason. */
 export function updatedCorePackagesIn(look: Look): string[] {
-  // The exit code is 1 both for a reboot and for an error, such as a missing plugin.
-  const answer = look.output("needs-restarting");
-  if (/^Reboot is required/m.test(answer)) {
-    const names = [...answer.matchAll(/^ +(?:\* )?([\w.+-]+)/gm)].map(([, name = ""]) => name);
-    return names.length > 0 ? names : ["core packages"];
-  }
   if (!look.has("rpm")) return [];
   // rpm also fails for each package that the host lacks.
   const lines = look.output("rpm").split("\n");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseStatus } from "../read.js";
-import { lookAt, type MockHost, NOW, prints } from "../testing/mock-host.js";
+import { lookAt, type MockHost, NOW } from "../testing/mock-host.js";
 
 /** Why a host needs a reboot, `?` if that is unknown, or "" if it needs none. */
 function answerOf(host: MockHost): string {
@@ -40,21 +40,36 @@ test("a running kernel that is not installed cannot be compared, except in a con
   );
 });
 
-const ASKED = `${prints("Core libraries or services have been updated since boot-up:\n  * systemd\n  * glibc\n\nReboot is required to fully utilize these updates.")}\nexit 1`;
-const NO_PLUGIN = "echo 'No such command: needs-restarting.'; exit 1";
-/** The mock host has booted 90,000 s ago. */
-const installedAgo = (seconds: number) =>
-  `${prints(`${NOW - 999_999} systemd\n${NOW - seconds} glibc\npackage dbus-daemon is not installed`)}\nexit 1`;
+/** As rpm, it answers only for the packages that it is asked about. The mock host has booted 90,000 s ago. */
+const rpmWith = (name: string, secondsAgo = 60): string => `for a; do case $a in
+'${name}') echo ${NOW - secondsAgo} "$a";;
+dbus) echo ${NOW - 999_999} dbus;;
+-q | --qf | %*) ;;
+-*) echo unknown option; exit 1;;
+*) echo "package $a is not installed";;
+esac; done; exit 1`;
 
 test.each<[string, Record<string, string>, string]>([
-  ["dnf asks for one", { dnf: ASKED }, "glibc, systemd"],
-  ["yum asks for one", { "needs-restarting": ASKED }, "glibc, systemd"],
-  ["dnf sees no need", { dnf: "echo Reboot should not be necessary.", rpm: installedAgo(60) }, ""],
-  ["dnf lacks the plugin, and glibc is new", { dnf: NO_PLUGIN, rpm: installedAgo(60) }, "glibc"],
-  ["glibc is older than the boot", { rpm: installedAgo(90_100) }, ""],
-  ["neither dnf nor rpm can tell", { dnf: NO_PLUGIN, rpm: "echo error: rpmdb; exit 1" }, "?"],
-  ["dnf fails with the word reboot", { dnf: "echo Error: reboot.py; exit 1", rpm: "exit 1" }, "?"],
+  ["glibc is new", { rpm: rpmWith("glibc") }, "glibc"],
+  ["OpenSSL is new", { rpm: rpmWith("openssl-libs") }, "openssl-libs"],
+  ["the microcode is new", { rpm: rpmWith("microcode_ctl") }, "microcode_ctl"],
+  ["an editor is new", { rpm: rpmWith("vim") }, ""],
+  ["glibc is older than the boot", { rpm: rpmWith("glibc", 90_100) }, ""],
+  ["rpm cannot tell", { rpm: "echo error: rpmdb; exit 1" }, "?"],
   ["rpm is only a tool on Debian", { dpkg: "", rpm: "exit 1" }, ""],
 ])("a host on which %s", (_, programs, answer) => {
-  expect(answerOf({ programs: { rpm: "", ...programs } })).toBe(answer);
+  expect(answerOf({ programs })).toBe(answer);
+});
+
+const LOCAL = "etc/dnf/suggest-reboot.d";
+const PACKAGED = "usr/share/dnf5/suggest-reboot.d";
+
+test.each<[Record<string, string>, boolean]>([
+  [{ "etc/dnf/plugins/needs-restarting.d/a.conf": "kmod-zfs\n" }, true],
+  [{ [`${LOCAL}/a.conf`]: "# ZFS\n\n--erase\n  kmod-zfs \r\n" }, true],
+  [{ [`${LOCAL}/a.conf`]: "other", [`${PACKAGED}/b.conf`]: "kmod-zfs" }, true],
+  [{ [`${LOCAL}/a.conf`]: "", [`${PACKAGED}/a.conf`]: "kmod-zfs\n" }, false],
+  [{ [`${LOCAL}/a.conf`]: "# kmod-zfs\n", [`${LOCAL}/a.conf.rpmsave`]: "kmod-zfs\n" }, false],
+])("with the drop-ins %j, a new kmod-zfs needs a reboot: %s", (files, needs) => {
+  expect(answerOf({ files, programs: { rpm: rpmWith("kmod-zfs") } })).toBe(needs ? "kmod-zfs" : "");
 });

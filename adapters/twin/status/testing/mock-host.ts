@@ -27,10 +27,15 @@ export const prints = (value: unknown): string =>
 /** The time of a mock host, in seconds since 1970. */
 export const NOW = 1_900_000_000;
 
-/** Runs the real script in a folder that stands for a host, and returns its output. */
+/**
+ * Runs the real script in a folder that stands for a host, and returns its output.
+ *
+ * @param watch - gets the folder before and after the script
+ */
 export function lookAt(
   { files = {}, links = {}, programs = {}, units = {} }: MockHost,
   baseline = false,
+  watch: (root: string) => void = () => {},
 ): string {
   const root = mkdtempSync(join(tmpdir(), "orrery-host-"));
   const put = (path: string, text: string): void => {
@@ -62,8 +67,11 @@ export function lookAt(
     toolPaths ??= execFileSync("sh", ["-c", find], { encoding: "utf8" }).trim().split("\n");
     for (const path of toolPaths) symlinkSync(path, join(root, "bin", path.replace(/.*\//, "")));
     const options = { env: { PATH: join(root, "bin") }, encoding: "utf8" } as const;
-    return spawnSync("/bin/sh", ["-c", statusScript({ root, stateDir: null, baseline })], options)
-      .stdout;
+    const script = statusScript({ root, stateDir: null, baseline });
+    watch(root);
+    const { stdout } = spawnSync("/bin/sh", ["-c", script], options);
+    watch(root);
+    return stdout;
   } finally {
     rmSync(root, { recursive: true, force: true });
   }

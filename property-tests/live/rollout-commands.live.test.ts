@@ -18,7 +18,8 @@ describe.skipIf(isSkipped)("three hosts with ostree and the policy of the manual
       new URL("../../docs/reference/real-hosts.md", import.meta.url),
       "utf8",
     );
-    writeFileSync(lab.path("policy.yaml"), /```yaml\n(.*?)```/s.exec(manual)?.[1] ?? "");
+    const policy = /```yaml\n(.*?)```/s.exec(manual)?.[1] ?? "";
+    writeFileSync(lab.path("policy.yaml"), `soak: 0s\n${policy}`);
   });
 
   afterAll(async () => {

@@ -13,7 +13,7 @@ const reason = whyNot("lab");
 /** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, the failing gate, the closed terminal and the release without sshd are run. */
 const isAll = process.env.ORRERY_ROLLOUT_ALL === "1";
 
-const POLICY = "reboot: { lock_expires: 2s, healthy: { unit: app.service } }\n";
+const POLICY = "soak: 0s\nreboot: { lock_expires: 2s, healthy: { unit: app.service } }\n";
 
 const PAUSE_MAX_MS = 2_000;
 
@@ -131,7 +131,7 @@ describe.skipIf(reason !== null)("orrery rollout", () => {
     "halts before a second host if the canary's unit dies 40 s after its boot",
     async () => {
       const waves = "waves: [{ at: 0s, share: 1% }, { at: 60s, share: 100% }]\n";
-      const { lab, apply } = await freshLab({ policy: waves + POLICY });
+      const { lab, apply } = await freshLab({ policy: POLICY.replace("soak: 0s\n", waves) });
       const driver = apply(...lab.release("2", "app-dies"));
       const ended = await driver.finish();
       console.log(`halted after ${ended.took / 1e6} s: ${ended.detail}`);
@@ -198,7 +198,8 @@ reboot: { lock_expires: 2s, healthy: { command: "${gate}" } }
   test.each(isAll ? (["no-ssh", "hang"] as const) : (["no-ssh"] as const))(
     "has a host return by itself from a release with the defect %s",
     async (defect) => {
-      const policy = "reboot: { lock_expires: 2s, confirm_within: 6s, healthy: { within: 5s } }\n";
+      const policy =
+        "soak: 0s\nreboot: { lock_expires: 2s, confirm_within: 6s, healthy: { within: 5s } }\n";
       const { lab, apply } = await freshLab({ policy });
       expect((await lab.status("h1"))?.hasGuard).toBe(true);
       const [boots, release] = [lab.countBoots(), lab.release("2", defect)];
@@ -223,7 +224,8 @@ reboot: { lock_expires: 2s, healthy: { command: "${gate}" } }
   );
 
   test("puts a host back in service if the terminal closes during its reboot", async () => {
-    const policy = `reboot:
+    const policy = `soak: 0s
+reboot:
   lock_expires: 2s
   healthy: { unit: app.service, for: 5s }
   before: echo out >>/disk/rauc/balancer

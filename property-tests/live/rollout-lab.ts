@@ -16,7 +16,8 @@ import { Orrery, until } from "./program.js";
 export const settings = testLabSettings(process.env);
 export const paths = labPaths(settings);
 
-const POLICY = `reboot:
+const POLICY = `soak: 0s
+reboot:
   lock_expires: 2s
   healthy:
     { unit: etcd.service, port: 2379, url: "http://localhost:2379/health", command: "true", within: 8s }

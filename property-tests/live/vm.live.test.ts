@@ -53,7 +53,7 @@ function nextRelease(defect: LabDefect = "none"): { version: string; flags: stri
 /** Runs a rollout to its end. `rules` are further keys of the policy's `reboot`. */
 async function roll(flags: readonly string[], rules: Readonly<Record<string, string>> = {}) {
   const reboot = { healthy: { unit: "app.service" }, lock_expires: "5m", ...rules };
-  writeFileSync(lab.path("policy.yaml"), JSON.stringify({ reboot }));
+  writeFileSync(lab.path("policy.yaml"), JSON.stringify({ soak: "0s", reboot }));
   const log = lab.path(`${++rollouts}.orlog`);
   const limits = ["--rehearse-for", "1ms", "--timeout", "60s"];
   const ended = await lab.rollout("--apply", "--out", log, ...limits, ...flags).finish();

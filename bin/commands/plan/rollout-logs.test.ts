@@ -66,7 +66,7 @@ test("the log of a rollout predicts the driver with its times, but without its w
 });
 
 test("flags come before --durations, that before the policy, and that before the inventory", async () => {
-  const flags = ["--policy", saved("times: { reboot: 84s }")];
+  const flags = ["--policy", saved("{ soak: 0s, times: { reboot: 84s } }")];
   expect((await forecast(LOG, ...flags)).all.middle).toBe(300 * SECOND);
   flags.push("--durations", saved(rolloutOf(update("h1", 30))));
   expect((await forecast(LOG, ...flags)).all.middle).toBe(150 * SECOND);

@@ -152,10 +152,26 @@ test("each group of an inventory keeps a host and has a canary, unless the polic
     soak: 10 * MINUTE,
     canaries: [lb.machines, ["h2", "h3", "h4"]],
   });
-  expect(forInventory("install: x")).toMatchObject({ groups: [lb], patch: "x", soak: 10 * MINUTE });
-  expect(forInventory("reboot: { groups: { lb: { min: 0 } } }")).not.toHaveProperty("groups");
+  const noMinimum = "reboot: { groups: { lb: { min: 0 }, ungrouped: { min: 0 } } }";
+  expect(forInventory(noMinimum)).toMatchObject({ soak: 10 * MINUTE });
+  expect(forInventory(noMinimum)).not.toHaveProperty("groups");
   expect(forInventory("soak: 0s")).not.toHaveProperty("canaries");
   expect(forInventory("waves: [{ at: 0s, share: 100% }]")).not.toHaveProperty("soak");
+});
+
+test.each([
+  "install: x",
+  "throttle: { over: 1m, from: 100% }",
+  "reboot: { max_reboots: 100% }",
+  "reboot: { healthy: { port: 80 } }",
+  "reboot: { groups: { lb: { min: 1 } } }",
+])("with %j, the hosts without a group keep their canary and their minimum", (text) => {
+  const machines = ["h2", "h3", "h4"];
+  expect(forInventory(text)).toMatchObject({
+    groups: [{ name: "lb" }, { name: "ungrouped", machines, min: 1 }],
+    soak: 10 * MINUTE,
+    canaries: [["h0", "h1"], machines],
+  });
 });
 
 test("what a baseline may lose is named as people write it", () => {

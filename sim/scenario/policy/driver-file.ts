@@ -102,21 +102,19 @@ export function driverRulesOf(document: PolicyDocument, setting: Setting): Drive
   };
 }
 
-/** Without a policy, the hosts that are in no group form one. */
-function groupsOf({ values }: PolicyDocument, { hosts }: Setting): Map<string, string[]> {
-  const groups = inventoryGroups(hosts);
-  if (Object.keys(values ?? {}).length > 0) return groups;
-  const others = hosts.filter((host) => !host.groups.some((group) => groups.has(group)));
-  return others.length < 2
-    ? groups
-    : groups.set(
-        UNGROUPED,
-        others.map(({ name }) => name),
-      );
+/** The hosts that share no group with another host form one, so that they have a minimum and a canary too. */
+function withUngrouped({ hosts }: Setting): Setting["hosts"] {
+  const shared = inventoryGroups(hosts);
+  return hosts.map((host) =>
+    host.groups.some((group) => shared.has(group))
+      ? host
+      : { ...host, groups: [...host.groups, UNGROUPED] },
+  );
 }
 
 function driverPolicyOf(document: PolicyDocument, setting: Setting): DriverPolicy {
-  const { hosts, limit, start } = setting;
+  const { isInventory, limit, start } = setting;
+  const hosts = isInventory ? withUngrouped(setting) : setting.hosts;
   const { source, written } = document;
   // The pace has a period and a time zone too.
   const { period: _, timezone, ...reboot } = written.reboot;
@@ -149,7 +147,7 @@ function driverPolicyOf(document: PolicyDocument, setting: Setting): DriverPolic
       key in written.reboot && key !== "period" ? ["reboot", key] : pathOf(document, key),
     hosts: hosts.map(({ name }) => name),
     limit,
-    inventory: setting.isInventory ? groupsOf(document, setting) : undefined,
+    inventory: isInventory ? inventoryGroups(hosts) : undefined,
     named,
     start,
   });

@@ -107,13 +107,12 @@ export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): 
   };
 }
 
-/** Unless the rules set a pace of their own, the first host of each group of the inventory soaks. */
+/** Unless the rules have waves, the first host of each group of the inventory soaks. */
 function soakOf(
-  { waves = [], throttle, soak }: DriverRules,
+  { waves = [], soak }: DriverRules,
   { inventory = new Map() }: RulesContext,
 ): Pick<DriverPolicy, "soak" | "canaries"> {
-  const hasPace = waves.length > 0 || (throttle !== undefined && soak === undefined);
-  if (hasPace || inventory.size === 0) return soak === undefined ? {} : { soak };
+  if (waves.length > 0 || inventory.size === 0) return soak === undefined ? {} : { soak };
   if (soak === 0) return { soak };
   return { soak: soak ?? USUAL_SOAK, canaries: [...inventory.values()] };
 }

@@ -2,10 +2,14 @@ import { rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { LAB_APT, labDown, labPackage, labPlain, labUp } from "../lab/index.js";
 import { whyNot } from "./needs.js";
-import { until } from "./program.js";
-import { RolloutLab, settings } from "./rollout-lab.js";
+import { Orrery, until } from "./program.js";
+import { paths, RolloutLab, settings } from "./rollout-lab.js";
 
 const APT = `apt-get ${LAB_APT}`;
+
+/** Prints what has changed since the mark, except the traces of a login. PAM replaces the message of the day in /run. */
+const CHANGED = `find /run /etc /var /tmp /root /disk -cnewer /run/mark 2>/dev/null |
+  grep -vE '/log/|^/run(/utmp|/motd.dynamic)?$'`;
 
 describe.skipIf(whyNot("lab") !== null)("two hosts of Debian without slots", () => {
   let lab: RolloutLab;
@@ -22,9 +26,20 @@ describe.skipIf(whyNot("lab") !== null)("two hosts of Debian without slots", () 
   });
 
   function apply(policy: string, ...words: string[]) {
-    writeFileSync(lab.path("policy.yaml"), policy);
+    writeFileSync(lab.path("policy.yaml"), `soak: 0s\n${policy}`);
     return lab.rollout("--apply", "--out", lab.path("log"), "--rehearse-for", "1ms", ...words);
   }
+
+  test("status and a rollout without --apply write nothing on a host", async () => {
+    await lab.onAll("touch /run/mark; sleep 0.1");
+    const hosts = ["--hosts", paths.hostList, "--ssh-config", paths.sshConfig];
+    expect(await new Orrery("status", ...hosts).exit()).toBe(0);
+    const hooks = "before: touch /run/before, booted: touch /run/booted, after: touch /run/after";
+    const gates = "healthy: { unit: app.service, port: 22 }";
+    writeFileSync(lab.path("policy.yaml"), `install: touch /run/x\nreboot: { ${hooks}, ${gates} }`);
+    expect(await lab.rollout("--rehearse-for", "1ms").exit()).toBe(0);
+    expect(await lab.onAll(CHANGED)).toEqual(["", ""]);
+  });
 
   test("apt-get patches each host once, although the driver is killed during it", async () => {
     labPackage(settings, lab.hosts, "1", "");
@@ -52,6 +67,26 @@ describe.skipIf(whyNot("lab") !== null)("two hosts of Debian without slots", () 
     expect(detail).toContain("Some index files failed to download");
     const lenient = `install: ${update} -o APT::Update::Error-Mode=persistent\n`;
     expect(await apply(lenient, "--retry").finish()).toMatchObject({ code: 0, done: 2 });
+  });
+
+  test.each([
+    ["exits by design", "exit 0", "1", 0],
+    ["waits for its next crash", "exit 1", "3", 1],
+    ["runs between its crashes", "sleep 2; exit 1", "0", 1],
+  ])("after a patch, a service behind a socket %s", async (_, command, delay, code) => {
+    await lab.onAll(`set -e; cd /run/systemd/system; name=shop-${delay}
+echo 'exec sleep infinity' >/run/shop
+printf '[Socket]\\nListenStream=/run/%s.sock\\n' $name >$name.socket
+printf '[Service]\\nExecStart=sh /run/shop\\nRestart=always\\nRestartSec=${delay}.5\\n[Unit]\\nStartLimitIntervalSec=0\\n' >$name.service
+systemctl daemon-reload; systemctl start $name.socket $name`);
+    const install = `echo '${command}' >/run/shop; systemctl restart shop-${delay}; sleep 3`;
+    const policy = `install: ${install}\nreboot: { healthy: { within: 6s } }\n`;
+    const ended = await apply(policy, "--only", "h1").finish();
+    await lab.onAll(`systemctl stop shop-${delay}.socket shop-${delay}; rm /disk/rauc/orrery/note`);
+    expect([ended.code, ended.detail]).toEqual([
+      code,
+      code === 0 ? "" : `shop-${delay}.service was up before the update, but not now`,
+    ]);
   });
 
   test("without a gate, what the reboot loses halts after one host", async () => {

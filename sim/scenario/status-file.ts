@@ -62,6 +62,7 @@ export const statusJson: z.ZodType<HostStatus> = z.object({
     .nullable(),
   failedUnits: z.array(text),
   baseline: z.object({ required: z.array(text), optional: z.array(text) }).exactOptional(),
+  restarted: z.array(z.object({ name: text, hasCrashed: z.boolean() })).exactOptional(),
   lock: lock.exactOptional(),
 });
 

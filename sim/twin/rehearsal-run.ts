@@ -305,7 +305,7 @@ export class RehearsalModel {
       isNext: true,
     } as const;
     const usual = { host: node, slots: [slot], needsReboot: false, isEtcdStopped: false };
-    const { note = null, reading } = this.#looks[node] ?? {};
+    const { claim = null, note = null, reading } = this.#looks[node] ?? {};
     const { version, patch } = this.#config;
     const { needsReboot, slots = [] } = reading?.status ?? {};
     const staged = { ...slot, version: PATCHED, state: "trying", isBooted: false } as const;
@@ -314,12 +314,14 @@ export class RehearsalModel {
       version === "" && patch === undefined && needsReboot && slots.length === 0
         ? { ...found, needsReboot: false, slots: [{ ...slot, isNext: false }, staged] }
         : found;
-    if (note === null) return own;
+    // The claim of a killed driver shows which patch goes on. Its expiry is not rehearsed.
+    const left = claim?.rolloutAt === undefined ? own : { ...own, claim: { ...claim, expires: 1 } };
+    if (note === null) return left;
     // The model has other services than the host.
     const { baseline: _, stopped: _stopped, ...rest } = note;
     const isThisBoot = note.bootId === reading?.status?.bootId;
     const moved: Note = { ...rest, bootId: isThisBoot ? bootIdOf(machineId, 1) : "earlier" };
-    return { ...own, note: moved };
+    return { ...left, note: moved };
   }
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
-import { DEFAULT_DRIVER_POLICY, type Note } from "../../core/operate/rollout/index.js";
+import { DAY, HOUR, hashState, SECOND } from "../../core/kernel/index.js";
+import { type Claim, DEFAULT_DRIVER_POLICY, type Note } from "../../core/operate/rollout/index.js";
 import type { HostStatus } from "../../core/operate/status/index.js";
 import type { ForecastBand } from "../../core/operate/update-server/index.js";
 import { bandOf } from "./band.js";
@@ -98,6 +98,36 @@ test("a rollout that another driver has left is rehearsed from there", () => {
   expect(rehearse(looks, configFor(looks), QUICK).lines).toEqual([
     "The rollout changes no host: h4: web.service is not active.",
   ]);
+});
+
+test("the patch of a killed driver is rehearsed from there, but not one that has ended", () => {
+  const [first, second] = plain({ system: "packages", slots: [] });
+  if (first === undefined || second === undefined) throw new Error("two hosts are needed");
+  const config = configFor([first, second], { version: "", patch: "upgrade", epoch: HOUR });
+  const note: Note = {
+    phase: "confirmed",
+    version: "",
+    from: "",
+    patch: hashState("upgrade"),
+    bootId: "old",
+    driver: "gone",
+    isMember: false,
+    oldError: "",
+    rolloutAt: 0,
+    hostAt: 0,
+    failure: null,
+  };
+  const patched = (claim: Claim | null) =>
+    rehearse(
+      [
+        { ...first, note },
+        { ...second, claim },
+      ],
+      config,
+      QUICK,
+    ).lines[0];
+  expect(patched({ driver: "gone", beat: 1, expires: HOUR, rolloutAt: 0 })).toMatch(/^1 host in/);
+  expect(patched(null)).toMatch(/^2 hosts in/);
 });
 
 test("an agent that the model lacks still makes the controller refuse", () => {

@@ -7,16 +7,17 @@ const ENABLED = "UnitFileState=enabled\nSubState=running";
 const socket = (port: number, state = "0A"): string =>
   `   0: 00000000:${port.toString(16).toUpperCase().padStart(4, "0")} 00000000:0000 ${state} 0:0\n`;
 
-function statusOf(units: Readonly<Record<string, string>>, files = {}) {
+function statusOf(units: Readonly<Record<string, string>>, files = {}, journal = "") {
   const listed = Object.keys(units).map((name) => `${name} loaded active running Text`);
   const shown = Object.entries(units).map(
     ([name, text]) => `'${name}') printf '%s\\n\\n' 'Id=${name}\n${text}';;`,
   );
   const systemctl = `case $* in
-*state=active*) ${prints(listed.join("\n"))}
+*state=active*,activating*) ${prints(listed.join("\n"))}
 ;; show*) for a; do case $a in ${shown.join(" ")} esac; done; printf 'Id=x\\nLoadState=not-found\\n';;
 is-system-running) echo running;; esac`;
-  return parseStatus("h1", lookAt({ files, programs: { systemctl } }, true));
+  const journalctl = `case $* in *MESSAGE_ID=*) ${prints(journal)}\n;; esac`;
+  return parseStatus("h1", lookAt({ files, programs: { systemctl, journalctl } }, true));
 }
 
 test.each([
@@ -44,6 +45,35 @@ test.each([
     optional: [],
     ...(need !== "none" && { [need]: [name] }),
   });
+});
+
+const WAITS = "ActiveState=activating\nSubState=auto-restart";
+const RUNS_AGAIN = "NRestarts=7\nResult=success\nExecMainStartTimestampMonotonic=89999000000";
+const failureOf = (name: string): string => `${name}: Failed with result 'exit-code'.`;
+
+test.each([
+  ["waits after its first crash", `${WAITS}\nNRestarts=0\nResult=core-dump`, "", true],
+  ["waits after a clean exit", `${WAITS}\nNRestarts=7\nResult=success`, "", false],
+  ["is being cleaned up", "ActiveState=deactivating\nNRestarts=7\nResult=timeout", "", true],
+  ["runs again after a failure", `${RUNS_AGAIN}\nRestart=always`, failureOf("shop.service"), true],
+  ["runs again by design", `${RUNS_AGAIN}\nRestart=always`, failureOf("my-shop.service"), false],
+  ["restarts only after failures", `${RUNS_AGAIN}\nRestart=on-failure`, "", true],
+  ["restarts only after successes", `${RUNS_AGAIN}\nRestart=on-success`, "", false],
+])("a service behind a socket that %s", (_, properties, journal, hasCrashed) => {
+  const units = { "shop.service": `TriggeredBy=shop.socket\n${properties}` };
+  expect(statusOf(units, {}, journal)).toMatchObject({
+    baseline: { required: [], optional: [] },
+    restarted: [{ name: "shop.service", hasCrashed }],
+  });
+});
+
+test.each([
+  ["has recovered", "NRestarts=3\nRestart=on-failure\nExecMainStartTimestampMonotonic=1"],
+  ["starts for the first time", "ActiveState=activating\nSubState=start\nNRestarts=0"],
+  ["is the job of a timer", `TriggeredBy=shop.timer\n${WAITS}\nResult=exit-code`],
+])("a service that %s is neither required nor counts as restarted", (_, properties) => {
+  const status = statusOf({ "shop.service": properties });
+  expect([status?.baseline?.required, status?.restarted]).toEqual([[], undefined]);
 });
 
 test("a service that no boot would start is named", () => {

@@ -29,6 +29,7 @@ const claimSchema: z.ZodType<Claim> = z.object({
   driver: z.string(),
   beat: z.int(),
   expires: z.int().positive(),
+  rolloutAt: z.int().exactOptional(),
 });
 
 const failureSchema = z.object({

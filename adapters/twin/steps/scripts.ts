@@ -47,8 +47,8 @@ ${STORE}
 put() { out=$(store "$1" "$2" 2>&1) || end failed "cannot write $d/$1: $out"; }
 `;
 
-const claimText = ({ driver, beat, expires }: Claim) =>
-  shellWord(JSON.stringify({ driver, beat, expires }));
+const claimText = ({ driver, beat, expires, rolloutAt }: Claim) =>
+  shellWord(JSON.stringify({ driver, beat, expires, rolloutAt }));
 const holds = (driver: string) => `holds ${shellWord(`{"driver":${JSON.stringify(driver)},`)}`;
 const noteText = (note: Note | null) => shellWord(note === null ? "" : JSON.stringify(note));
 

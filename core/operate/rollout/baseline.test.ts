@@ -43,6 +43,42 @@ test.each([
   expect(world.start({}, PLAIN).finish().outcome).toBe(end);
 });
 
+const restarted = (hasCrashed: boolean) => ({
+  ...running([]),
+  restarted: [{ name: "shop.service", hasCrashed }],
+});
+
+test.each([
+  ["on demand crashes", running([], ["shop.service"]), restarted(true), "h1"],
+  ["on demand exits by design", running([], ["shop.service"]), restarted(false), "h1 h2"],
+  ["that exited by design crashes", restarted(false), restarted(true), "h1"],
+  ["crashes as it did before", restarted(true), restarted(true), "h1 h2"],
+  ["that ran steadily keeps exiting", running(["shop.service"]), restarted(false), "h1"],
+])("if a service %s, the rollout reboots only the right hosts", (_, before, after, hosts) => {
+  const world = packageHosts(2);
+  world.shows = ({ boots }) => (boots === 0 ? before : after);
+  expect(world.start({}, PLAIN).finish().outcome).toBe(hosts === "h1" ? "halted" : "done");
+  expect(rebooted(world)).toBe(hosts);
+});
+
+test("a service on demand must outlast its first look", () => {
+  const world = packageHosts(2);
+  world.shows = ({ boots, bootedAt }) =>
+    boots > 0 && world.now - bootedAt > 4 * SECOND
+      ? restarted(true)
+      : running([], ["shop.service"]);
+  expect(world.start({}, PLAIN).finish().cause).toBe("unhealthy");
+});
+
+test("a retry also expects what the host has got since its failure", () => {
+  const world = losing("shop.service");
+  world.start({}, PLAIN).finish();
+  const host = world.host("h1");
+  host.overrides = { ...host.overrides, needsReboot: true };
+  world.shows = ({ boots }) => running(boots === 1 ? [...ALL, "new.service"] : ALL);
+  expect(world.start({}, { ...PLAIN, retry: true }).finish().detail).toMatch(/^new.service was up/);
+});
+
 test("a service may be slow to start, but not crash at once", () => {
   const runsFrom = (from: number, until: number) => {
     const world = packageHosts(2);

@@ -22,13 +22,16 @@ export const isIgnored = ({ ignored = [] }: DriverPolicy, name: string): boolean
 /** The parts of a baseline that a host lacks. Empty if it doesn't say what it runs. */
 export function lostFrom(
   before: Baseline | undefined,
-  { baseline: now, failedUnits }: HostStatus,
+  { baseline: now, failedUnits, restarted = [] }: HostStatus,
 ): string[] {
   if (before === undefined || now === undefined) return [];
   const present = new Set([...now.required, ...now.optional]);
+  // A service whose restarts are slower than its start limit never counts as failed.
+  const crashed = restarted.filter(({ hasCrashed }) => hasCrashed).map(({ name }) => name);
+  const broken = new Set([...failedUnits, ...crashed]);
   return [
     ...before.required.filter((name) => !present.has(name)),
-    ...before.optional.filter((name) => failedUnits.includes(name)),
+    ...before.optional.filter((name) => broken.has(name)),
   ];
 }
 
@@ -49,16 +52,21 @@ export function baselineSymptom(
   return { detail: `${listNames(lost)} ${were} ${NOT_UP_NOW}`, isOwn: true };
 }
 
-/** The baseline for the note of a new update. Another attempt keeps the first one, which has what the failed attempt has lost. */
+/** The baseline for the note of a new update. After trouble it includes the earlier one, which has what the host has lost. */
 export function baselineFor(
   version: string,
   old: Note | null,
-  status: HostStatus,
+  { baseline: now, restarted = [] }: HostStatus,
 ): Pick<Note, "baseline"> {
-  const hasFailed =
-    old?.version === version && (old.failure !== null || old.verdict?.state === "failed");
-  const baseline = (hasFailed ? old.baseline : undefined) ?? status.baseline;
-  return baseline === undefined ? {} : { baseline };
+  const hadTrouble =
+    old?.version === version &&
+    (old.failure !== null || (old.verdict?.state ?? "recovered") !== "recovered");
+  const known = [hadTrouble ? old.baseline : undefined, now].filter((each) => each !== undefined);
+  if (known.length === 0) return {};
+  const workers = restarted.filter(({ hasCrashed }) => !hasCrashed).map(({ name }) => name);
+  const required = new Set(known.flatMap((each) => each.required));
+  const optional = new Set([...known.flatMap((each) => each.optional), ...workers]);
+  return { baseline: { required: [...required], optional: [...optional.difference(required)] } };
 }
 
 /** Notes what the commands of `before` have stopped. It may stay down until those of `after` have run. */

@@ -13,13 +13,15 @@ import {
 } from "./state.js";
 import { isUnclaimable } from "./stranded.js";
 import type { Tracked } from "./tracked.js";
+import { rolloutStart } from "./turn.js";
 
 /** A driver renews so many of its claims. One new beat shows that it is alive. */
 const RENEWED = 3;
 
 function nextClaim(state: DriverState): Claim {
-  const { driver, policy } = state.config;
-  return { driver, beat: ++state.beat, expires: policy.claimExpires };
+  const { driver, patch, policy } = state.config;
+  const claim = { driver, beat: ++state.beat, expires: policy.claimExpires };
+  return patch === undefined ? claim : { ...claim, rolloutAt: rolloutStart(state) };
 }
 
 /** Leaves the hosts to another driver, or to none. */

@@ -12,6 +12,8 @@ export interface Claim {
   readonly driver: string;
   readonly beat: number;
   readonly expires: Micros;
+  /** Present if the driver patches hosts: the `rolloutAt` of its notes. Such a claim shows that this rollout has not ended. */
+  readonly rolloutAt?: Micros;
 }
 
 /** Why a release failed on a host. */

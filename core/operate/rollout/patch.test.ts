@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DAY, SECOND } from "../../kernel/index.js";
+import { DAY, HOUR, MINUTE, SECOND } from "../../kernel/index.js";
 import { type FakeHost, FakeHosts, packageHosts, rebooted } from "./testing/hosts.js";
 
 const PATCH = { version: "", patch: "apt-get -y upgrade" };
@@ -83,26 +83,92 @@ test("wherever a driver is killed, the next one patches each host once", () => {
   }
 });
 
-test("after its end or a long break, the same command patches all hosts again", () => {
-  const ended = fleet();
-  ended.start({}, PATCH).finish();
-  ended.start({}, PATCH).finish();
-  expect(steps(ended).split(", ")).toHaveLength(6);
-
-  const broken = fleet();
-  broken.start({}, { ...PATCH, observed: ["h3"] }).finish();
-  broken.start({}, { ...PATCH, epoch: 2 * DAY }).finish();
-  expect(steps(broken).split(", ")).toHaveLength(5);
+test.each([
+  ["all hosts", {}],
+  ["fewer hosts", { hosts: ["h1"] }],
+  ["only some hosts", { observed: ["h2", "h3"] }],
+])("after a rollout to %s is done, the same command patches each host again", (_, config) => {
+  const world = fleet();
+  world.start({}, { ...PATCH, ...config }).finish();
+  world.writes.length = 0;
+  expect(world.start({}, PATCH).finish().outcome).toBe("done");
+  expect(steps(world)).toBe("h1 install, h2 install, h3 install");
 });
 
-test("a stop during the patch finishes it, and the next run has only the reboot left", () => {
+test("after a halt, a retry patches the hosts that were done again, and reboots none twice", () => {
+  const world = fleet("h1");
+  const { patch } = world;
+  world.patch = (host) => (host.name === "h2" ? "the mirror is down" : patch(host));
+  expect(world.start({}, PATCH).finish().outcome).toBe("halted");
+  world.patch = patch;
+  world.writes.length = 0;
+  expect(world.start({}, { ...PATCH, retry: true }).finish().outcome).toBe("done");
+  expect(steps(world)).toBe("h1 install, h2 install, h3 install");
+});
+
+/** Starts a driver, and kills it at that moment. */
+function killWhen(world: FakeHosts, isDue: () => boolean): void {
+  const driver = world.start({}, PATCH);
+  world.runUntil(isDue);
+  driver.lifetime = 0;
+}
+
+const isClaimedBy = (world: FakeHosts, driver: string): boolean =>
+  world.host("h3").claim?.driver === driver;
+
+test("a driver that is killed before its first patch does not revive the rollout before it", () => {
+  const world = fleet();
+  world.start({}, PATCH).finish();
+  killWhen(world, () => isClaimedBy(world, "d2"));
+  world.writes.length = 0;
+  expect(world.start({}, PATCH).finish().outcome).toBe("done");
+  expect(steps(world)).toBe("h1 install, h2 install, h3 install");
+});
+
+test.each([
+  ["an hour", HOUR, "h1 install, h2 install, h3 install"],
+  ["two days", 2 * DAY, "h1 install, h1 install, h2 install, h3 install"],
+])("%s after two drivers were killed, the patches are", (_, epoch, patches) => {
+  const world = fleet();
+  killWhen(world, () => world.host("h1").note?.phase === "confirmed");
+  killWhen(world, () => isClaimedBy(world, "d2"));
+  expect(world.start({}, { ...PATCH, epoch }).finish().outcome).toBe("done");
+  expect(steps(world)).toBe(patches);
+});
+
+test("the soak of a rollout that has ended does not count in the next one", () => {
+  const world = fleet();
+  world.start({}, { ...PATCH, hosts: ["h1"] }).finish();
+  const patchedAt: number[] = [];
+  world.patch = () => {
+    patchedAt.push(world.now);
+    return "";
+  };
+  world.start({ soak: HOUR }, { ...PATCH, epoch: 2 * HOUR }).finish();
+  const [first = 0, second = 0] = patchedAt;
+  expect(second - first).toBeGreaterThanOrEqual(HOUR);
+});
+
+test("a service that the last patch has lost is still missed after the next one", () => {
+  const world = fleet();
+  world.shows = ({ name }) => ({
+    baseline: { required: name === "h1" && world.now > MINUTE ? [] : ["a.service"], optional: [] },
+  });
+  const first = world.start({ soak: HOUR }, PATCH);
+  world.runUntil(() => world.host("h1").note?.verdict?.state === "unhealthy");
+  first.deliver({ kind: "stop" });
+  expect(first.finish().outcome).toBe("stopped");
+  expect(world.start({}, PATCH).finish()).toMatchObject({ outcome: "halted", host: "h1" });
+});
+
+test("a stop during the patch finishes it, and leaves the reboot to the next run", () => {
   const world = fleet("h1");
   const first = world.start(HOOKS, PATCH);
   world.after(5 * SECOND, () => first.deliver({ kind: "stop" }));
   expect(first.finish()).toMatchObject({ outcome: "stopped", done: 0 });
   expect(steps(world)).toBe("h1 out, h1 install, h1 in");
   expect(world.start({}, PATCH).finish().outcome).toBe("done");
-  expect(steps(world, /h1 (install|reboot)/)).toBe("h1 install, h1 reboot");
+  expect(steps(world, /h1 (install|reboot)/)).toBe("h1 install, h1 install, h1 reboot");
 });
 
 test("a patch that a power cut has interrupted halts, and a retry runs it again", () => {

@@ -6,7 +6,7 @@ import { DAY, type Micros } from "../../kernel/index.js";
 import { withStopped } from "./baseline.js";
 import { change, type Subject } from "./change.js";
 import type { Note } from "./events.js";
-import { isPatched, patchKeyOf } from "./progress.js";
+import { patchKeyOf } from "./progress.js";
 import { isTakenOut, mayGo, reboot } from "./reboot.js";
 import type { DriverState } from "./state.js";
 
@@ -39,7 +39,10 @@ export function finishPatch(subject: Subject, note: Note, mayReboot: boolean): v
   change(subject, { kind: "note" }, note, needsReboot ? { ...judged, owesReboot: true } : judged);
 }
 
-/** So the same command goes on where it was interrupted, and patches all hosts again once it has ended. */
+/**
+ * So the same command goes on where a driver was killed. After any other end it patches all hosts again, because a note does not
+ * show which packages have been published since.
+ */
 export function joinUnfinishedPatch(state: DriverState): void {
   if (state.config.patch === undefined || state.patchBeganAt !== undefined) return;
   const beganAt = state.hosts.some(({ isChanged }) => isChanged)
@@ -48,7 +51,7 @@ export function joinUnfinishedPatch(state: DriverState): void {
   if (beganAt !== undefined) state.patchBeganAt = beganAt;
 }
 
-/** When the patch began that an earlier driver has left unfinished; undefined if there is none. */
+/** When the patch began whose driver was killed; undefined if there is none. */
 function unfinishedPatch({ config, hosts, startedAt }: DriverState): Micros | undefined {
   const key = patchKeyOf(config);
   const notes = hosts.flatMap(({ note }) =>
@@ -57,14 +60,9 @@ function unfinishedPatch({ config, hosts, startedAt }: DriverState): Micros | un
   const beganAt = Math.max(...notes.map(({ rolloutAt }) => rolloutAt));
   const latest = notes.filter(({ rolloutAt }) => rolloutAt === beganAt);
   if (latest.every(({ hostAt }) => startedAt - hostAt >= BREAK_MAX)) return undefined;
-  const ended = new Set(
-    latest.filter((note) => isPatched(note) && !note.isOut && note.verdict?.state !== "failed"),
+  // A driver holds the claim of each host that still needs work, and releases all at its end.
+  const isUnfinished = hosts.some(
+    ({ claim }) => claim?.rolloutAt === beganAt && claim.driver !== config.driver,
   );
-  // A driver that was killed in its last checkup has left its claims.
-  const isOver = hosts.every(
-    ({ name, note, claim }) =>
-      config.observed?.includes(name) ||
-      ((claim?.driver ?? config.driver) === config.driver && note !== null && ended.has(note)),
-  );
-  return isOver ? undefined : beganAt;
+  return isUnfinished ? beganAt : undefined;
 }

@@ -307,7 +307,8 @@ function judge(subject: Subject, note: Note): void {
   const { policy } = state.config;
   const { healthyWithin } = policy;
   // One look may show the pods of the last boot, or a service that is about to crash.
-  const needsTwoLooks = note.residents !== undefined || Boolean(note.baseline?.required.length);
+  const { required = [], optional = [] } = note.baseline ?? {};
+  const needsTwoLooks = note.residents !== undefined || required.length + optional.length > 0;
   const healthyFor = Math.max(policy.healthyFor, needsTwoLooks ? ASK_AGAIN : 0);
   const hasMissedReboot = status.needsReboot && note.bootId !== "";
   if (note.version === "" ? hasMissedReboot : status.version !== note.version) {

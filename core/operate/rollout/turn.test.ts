@@ -85,3 +85,16 @@ test("the wait for a canary that hangs is quiet, and ends when it is silent", ()
   expect([world.reboots.length, Math.floor(world.now / MINUTE)]).toEqual([1, 15]);
   expect(driver.facts.length).toBeLessThan(40);
 });
+
+test("the waves of a retry count from its own start if the release has worked nowhere", () => {
+  const world = new FakeHosts(3);
+  const waves = [
+    { at: 0, share: 300_000 },
+    { at: HOUR, share: 1_000_000 },
+  ];
+  world.defect = "damaged";
+  expect(world.start({ waves }).finish().outcome).toBe("halted");
+  world.defect = "none";
+  expect(world.start({ waves }, { retry: true, epoch: 2 * HOUR }).finish().outcome).toBe("done");
+  expect(world.reboots[1]?.at).toBeGreaterThan(HOUR);
+});

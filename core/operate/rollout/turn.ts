@@ -16,6 +16,8 @@ export function rolloutStart({ config, hosts, startedAt, patchBeganAt }: DriverS
   for (const { note } of hosts) {
     // Rollouts without a version can't be told apart once their hosts are done.
     if (note?.version !== config.version || (config.version === "" && !isOpen(note))) continue;
+    // The time since an attempt has failed says nothing good about the release, so it opens no wave.
+    if (config.retry && note.phase === "failed" && note.driver !== config.driver) continue;
     start = Math.min(start, note.rolloutAt);
   }
   return start;

@@ -31,6 +31,7 @@ export {
   type LockStatus,
   type MemberStatus,
   type MemberTrouble,
+  type RestartedService,
   type RolloutTrace,
   type SlotStatus,
   STEADY,

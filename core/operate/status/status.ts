@@ -147,8 +147,15 @@ export interface RolloutTrace {
 export interface Baseline {
   /** These must be there after an update. */
   readonly required: readonly string[];
-  /** Services that may end, or start only on demand. They must not fail. */
+  /** Services that may end, or start only on demand. They must neither fail nor crash. */
   readonly optional: readonly string[];
+}
+
+/** A service that systemd is about to restart, or has restarted less than `STEADY` ago. */
+export interface RestartedService {
+  readonly name: string;
+  /** False if it has exited with success, as a worker does after some jobs. */
+  readonly hasCrashed: boolean;
 }
 
 /** A service that systemd has restarted is in a baseline once it has run for so long. */
@@ -192,6 +199,8 @@ export interface HostStatus {
   readonly baseline?: Baseline;
   /** The required services of that baseline which no boot would start. Absent if there is none. */
   readonly notEnabled?: readonly string[];
+  /** The services that are not in that baseline because of a restart. Absent if there is none. */
+  readonly restarted?: readonly RestartedService[];
   /** The units of etcd and of the agents, and those that were asked for, sorted by name. */
   readonly units?: readonly UnitStatus[];
   /** The reboot lock that the host uses. Absent if it has none, or could not read it. */

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { SlotHealth } from "../../../core/models/update/index.js";
-import type { Note } from "../../../core/operate/rollout/index.js";
+import type { Claim, Note } from "../../../core/operate/rollout/index.js";
 import { hosts, keys, oneOrMore, positiveDuration, release, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 
@@ -28,8 +28,9 @@ export interface HostStart {
   readonly slots: readonly SlotStart[];
   readonly needsReboot: boolean;
   readonly isEtcdStopped: boolean;
-  /** What an earlier rollout has left on the host. Only rehearsals set it. */
+  /** What an earlier rollout has left on the host. Only rehearsals set them. */
   readonly note?: Note | undefined;
+  readonly claim?: Claim | undefined;
 }
 
 export interface SlotStart {

@@ -16,7 +16,7 @@ async function waitsOf(items: readonly Item[], away: string[] = []): Promise<rea
 
 test("a node waits while Ceph recovers, or may", async () => {
   const osds = [...nodes(3), ...cephPods("osd", [1, 2, 3])];
-  expect(await waitsOf([...osds, cephCluster("OSDMAP_FLAGS")])).toEqual([]);
+  expect(await waitsOf([...osds, cephCluster("noout")])).toEqual([]);
   for (const check of ["PG_DEGRADED", "error"])
     expect(await waitsOf([...osds, cephCluster(check)])).toEqual([
       expect.stringContaining(`reports ${check}`),

@@ -14,12 +14,16 @@ export function cephPods(
   }));
 }
 
-/** A cluster that Rook has checked just before the heartbeat of `nodes`. @param checks - the failing ones, separated by spaces */
+/** A cluster that Rook has checked just before the heartbeat of `nodes`. @param checks - the failing ones, separated by spaces. One such as `noout,noup` names flags */
 export function cephCluster(checks: string, more = {}): Item {
   const names = checks.split(" ").filter(Boolean);
+  const checkOf = (name: string) =>
+    name.startsWith("no")
+      ? ["OSDMAP_FLAGS", { message: `${name} flag(s) set` }]
+      : [name, { message: "a summary" }];
   const ceph = {
     health: names.length === 0 ? "HEALTH_OK" : "HEALTH_WARN",
-    details: Object.fromEntries(names.map((name) => [name, { message: "a summary" }])),
+    details: Object.fromEntries(names.map(checkOf)),
     lastChecked: "2027-01-11T08:59:30Z",
     ...more,
   };

@@ -10,17 +10,41 @@ const MONITOR = "rook-ceph-mon";
 const LACKS_COPIES =
   /^(?:PG_(?:AVAILABILITY|DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|OBJECT_UNFOUND|OSD_(?:\w+_)?DOWN)$/;
 
-/** Checks that leave every copy in place, such as `noout` and old crashes. A name that ends with `_` is a prefix. */
+/** Checks that leave every copy in place, such as old crashes. A name that ends with `_` is a prefix. */
 const HARMLESS =
-  `OSDMAP_FLAGS OSD_FLAGS RECENT_ AUTH_ TELEMETRY_CHANGED DASHBOARD_DEBUG DAEMON_OLD_VERSION OSD_UPGRADE_FINISHED
-  MON_CLOCK_SKEW MON_DISK_LOW MON_DISK_BIG MON_MSGR2_NOT_ENABLED MGR_MODULE_ BLUEFS_ BLUESTORE_ DEVICE_HEALTH SLOW_OPS
-  OSD_SLOW_PING_TIME_ OSD_NEARFULL OSD_TOO_MANY_REPAIRS OBJECT_MISPLACED LARGE_OMAP_OBJECTS PG_NOT_SCRUBBED PG_NOT_DEEP_SCRUBBED
-  PG_SLOW_SNAP_TRIMMING TOO_FEW_PGS TOO_MANY_PGS SMALLER_PGP_NUM MANY_OBJECTS_PER_PG POOL_APP_NOT_ENABLED POOL_NEARFULL
-  POOL_NEAR_FULL POOL_NO_REDUNDANCY POOL_TOO_ POOL_PG_NUM_ POOL_TARGET_ POOL_HAS_TARGET_ MDS_CLIENT_ MDS_CACHE_OVERSIZED
-  MDS_SLOW_ MDS_TRIM`.split(/\s+/);
+  `RECENT_CRASH RECENT_MGR_MODULE_CRASH AUTH_INSECURE_ TELEMETRY_CHANGED DASHBOARD_DEBUG DAEMON_OLD_VERSION OSD_UPGRADE_FINISHED
+  MON_CLOCK_SKEW MON_DISK_LOW MON_DISK_BIG MON_MSGR2_NOT_ENABLED MGR_MODULE_ BLUEFS_SPILLOVER BLUESTORE_LEGACY_STATFS
+  BLUESTORE_NO_PER_ BLUESTORE_FRAGMENTATION BLUESTORE_FREE_FRAGMENTATION BLUESTORE_SLOW_OP_ALERT BLUESTORE_SPURIOUS_READ_ERRORS
+  DEVICE_HEALTH SLOW_OPS OSD_SLOW_PING_TIME_ OSD_NEARFULL OSD_TOO_MANY_REPAIRS OBJECT_MISPLACED LARGE_OMAP_OBJECTS
+  PG_NOT_SCRUBBED PG_NOT_DEEP_SCRUBBED PG_SLOW_SNAP_TRIMMING TOO_FEW_PGS TOO_MANY_PGS SMALLER_PGP_NUM MANY_OBJECTS_PER_PG
+  POOL_APP_NOT_ENABLED POOL_NEARFULL POOL_NEAR_FULL POOL_TOO_ POOL_PG_NUM_ POOL_TARGET_ POOL_HAS_TARGET_ MDS_CLIENT_
+  MDS_CACHE_OVERSIZED MDS_SLOW_ MDS_TRIM`.split(/\s+/);
 
-const isHarmless = (check: string): boolean =>
-  HARMLESS.some((name) => (name.endsWith("_") ? check.startsWith(name) : check === name));
+/** One check for all flags of the cluster. Its message names them, as in `noout,noscrub flag(s) set`. */
+const FLAGS_CHECK = "OSDMAP_FLAGS";
+
+/** Flags under which an OSD returns from a reboot, and catches up. `norebalance` still lets degraded data be copied. */
+const HARMLESS_FLAGS = /^no(?:out|scrub|deep-scrub|snaptrim|tieragent|rebalance|autoscale)$/;
+
+/** Flags under which an OSD does not start, is waited for while it is away, or does not get its copies back. */
+const HARMFUL_FLAGS = /^no(?:up|down|recover|backfill)$/;
+
+/**
+ * Checks that a mute does not make harmless, because a reboot may meet their cause. `OSD_FLAGS` is about the flags of single OSDs
+ * or hosts. Only its details tell `noout` from `noup`, and Rook doesn't copy them.
+ */
+const DESPITE_MUTE =
+  /^(?:OSDMAP_FLAGS|OSD_(?:FLAGS|FULL|BACKFILLFULL|SCRUB_ERRORS|UNREACHABLE)|POOL_BACKFILLFULL|MON_DISK_CRIT|MGR_DOWN)$/;
+
+/** Null if the message has another form. */
+const flagsIn = (message: string): string[] | null =>
+  /^(\S+) flag\(s\) set$/.exec(message)?.[1]?.split(",") ?? null;
+
+function isHarmless(check: string, message: string): boolean {
+  if (check === FLAGS_CHECK)
+    return flagsIn(message)?.every((flag) => HARMLESS_FLAGS.test(flag)) ?? false;
+  return HARMLESS.some((name) => (name.endsWith("_") ? check.startsWith(name) : check === name));
+}
 
 /** Ten times the interval at which Rook asks Ceph by default (`pkg/operator/ceph/cluster/cephstatus.go`). */
 const STATUS_AGE_MS_MAX = 10 * 60_000;
@@ -95,7 +119,7 @@ export class Ceph {
   }
 }
 
-/** Null if all data has its copies. */
+/** Null if all data has its copies, and would get them back after a reboot. */
 function findingOf(
   status: Status | undefined,
   osds: readonly Daemon[],
@@ -109,14 +133,19 @@ function findingOf(
   const names = [...checks.keys()].sort();
   const lack = names.find((name) => LACKS_COPIES.test(name));
   if (lack !== undefined) return { isCertain: true, reason: reported(lack) };
+  if (flagsIn(checks.get(FLAGS_CHECK) ?? "")?.some((flag) => HARMFUL_FLAGS.test(flag)))
+    return { isCertain: true, reason: reported(FLAGS_CHECK) };
   if (nowMs - checkedMs > STATUS_AGE_MS_MAX)
     return doubt(`was last checked by Rook at ${new Date(checkedMs).toISOString()}`);
   const changed = osds.find(({ changedMs }) => changedMs >= checkedMs);
   if (changed !== undefined)
     return doubt(`has not been checked by Rook since ${changed.name} started or stopped`);
+  const isOk = health === "HEALTH_OK";
+  if (!isOk && names.length === 0)
+    return doubt(`reports ${health || "no health"}, without details`);
   // Rook also copies the checks that somebody has muted, which leave the health OK.
-  if (health === "HEALTH_OK") return null;
-  if (names.length === 0) return doubt(`reports ${health || "no health"}, without details`);
-  const other = names.find((name) => !isHarmless(name) && name !== "MON_DOWN");
+  const other = names
+    .filter((name) => name !== "MON_DOWN" && (!isOk || DESPITE_MUTE.test(name)))
+    .find((name) => !isHarmless(name, checks.get(name) ?? ""));
   return other === undefined ? null : doubt(`${reported(other)}, which may put data at risk`);
 }

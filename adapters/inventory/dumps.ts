@@ -43,10 +43,19 @@ const lacksBudgets = (reason: string): Doubt => ({
   kind: "poddisruptionbudget",
 });
 
+/** Unlike `kubectl get pdb`, it names the kind of an empty list, and prints no list if it is refused. */
+const LIST_BUDGETS =
+  "add the file of: kubectl get --raw /apis/policy/v1/poddisruptionbudgets > pdb.json";
+
+/** kubectl prints the same for a cluster without budgets as for a command that did not ask for them, or was not allowed to. */
+export const UNLISTED_BUDGETS: Doubt = lacksBudgets(
+  `the input does not show whether there are disruption budgets; ${LIST_BUDGETS}`,
+);
+
 /** What `kubectl cluster-info dump` leaves out, in a folder or in one file. */
 export const DUMP_LACKS_PODS: Doubt = lacksPods("the dump was made without --all-namespaces");
 export const DUMP_LACKS_BUDGETS: Doubt = lacksBudgets(
-  "a cluster-info dump has no disruption budgets; add the output of kubectl get pdb -A -o json as pdb.json",
+  `a cluster-info dump has no disruption budgets; ${LIST_BUDGETS}`,
 );
 
 interface Layout {

@@ -22,6 +22,7 @@ export {
   platformUpgradeOf,
   settingsIn,
 } from "./controllers/index.js";
+export { UNLISTED_BUDGETS } from "./dumps.js";
 export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";
 export { INVENTORY_FORMATS, type InventoryFormat } from "./formats.js";
 export { readHostList } from "./host-list.js";

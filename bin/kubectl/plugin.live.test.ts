@@ -139,7 +139,8 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
   test("answers a user with the documented role as a dump does", async () => {
     expect((await shell("kubectl cordon k-n1", viewer)).err).toContain("forbidden");
     await succeed(documented("guides/kubernetes.md", "kubectl get no,"));
-    const dumped = await shell("orrery plan drain cluster.json --json");
+    await succeed(documented("guides/kubernetes.md", "kubectl get --raw"));
+    const dumped = await shell("orrery plan drain cluster.json pdb.json --json");
     const asked = await shell("kubectl orrery drain -o json", viewer);
     const { drains, unchecked, workloads } = JSON.parse(
       asked.out.replace(/,\s*"--context=lab"/, ""),
@@ -162,6 +163,22 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
     await succeed(command);
     await succeed(`kubectl ${words}`);
     await succeed(`kubectl orrery drain node/${node} --ignore-daemonsets`);
+  });
+
+  test("the guide's dump of a cluster without budgets gets a verdict, unless they are forbidden", async () => {
+    const guide = (start: string): string => documented("guides/kubernetes.md", start);
+    await succeed("kubectl uncordon -l kubernetes.io/hostname && kubectl delete pdb -A --all");
+    await succeed(guide("kubectl get no,"));
+    const alone = await shell("orrery plan drain cluster.json --ignore-daemonsets");
+    expect([alone.code, alone.out]).toEqual([
+      3,
+      expect.stringContaining(guide("kubectl get --raw")),
+    ]);
+    const plan = `${guide("orrery plan drain cluster.json pdb")} --ignore-daemonsets`;
+    await shell(guide("kubectl get --raw").replace("get", "get --as=nobody"));
+    expect((await shell(plan)).code).toBeGreaterThan(1);
+    await succeed(guide("kubectl get --raw"));
+    await succeed(plan);
   });
 
   let made = 0;

@@ -1,5 +1,5 @@
 import type { Doubt, Inventory } from "../../../core/operate/capacity/index.js";
-import { DUMP_LACKS_BUDGETS, DUMP_LACKS_PODS } from "../dumps.js";
+import { DUMP_LACKS_BUDGETS, DUMP_LACKS_PODS, UNLISTED_BUDGETS } from "../dumps.js";
 import type { Field } from "../field.js";
 import type { Problems } from "../problems.js";
 
@@ -8,8 +8,10 @@ const OF_DUMP = ["node", "event", "replicationcontroller", "pod"];
 /** Unasked, it dumps kube-system and the current namespace. */
 const NAMESPACES_OF_PLAIN_DUMP = 2;
 
+const BUDGETS = "poddisruptionbudget";
+
 /** Without these, no drain is sure to end. A pod that needs any other kind, such as a volume, has a doubt of its own. */
-const ESSENTIAL = new Set(["node", "pod", "poddisruptionbudget"]);
+const ESSENTIAL = new Set(["node", "pod", BUDGETS]);
 
 /** No pod shows that a webhook covers it. */
 const WEBHOOKS = "validatingwebhookconfiguration";
@@ -41,6 +43,29 @@ export class Coverage {
   /** Kinds of which the input has an object or an empty list. */
   readonly seen = new Set<string>();
 
+  /** The files with a pod, and those with a budget, that is in no list. */
+  readonly #withLonePods = new Set<Problems>();
+  readonly #withLoneBudgets = new Set<Problems>();
+  /** Kinds that a dump has a file for, or a live cluster has listed. */
+  readonly dumped = new Set<string>();
+
+  /** Adds an object that is in neither a list nor a dump. */
+  addLone(kind: string, file: Problems): void {
+    if (kind === "pod") this.#withLonePods.add(file);
+    else if (kind === BUDGETS) this.#withLoneBudgets.add(file);
+  }
+
+  /** A file of single objects describes a cluster if it has pods too. Otherwise its budgets are additions. */
+  #showsBudgets(): boolean {
+    const hasPods = (file: Problems): boolean =>
+      this.#withLonePods.has(file) || this.#files.get(file)?.has("pod") === true;
+    return (
+      this.dumped.has(BUDGETS) ||
+      this.#files.values().some((kinds) => kinds.has(BUDGETS)) ||
+      this.#withLoneBudgets.values().some(hasPods)
+    );
+  }
+
   addItem(kind: string, file: Problems): void {
     const kinds = this.#files.get(file) ?? new Map<string, number>();
     if (!kinds.has(kind)) this.#files.set(file, kinds.set(kind, 0));
@@ -51,8 +76,7 @@ export class Coverage {
     if (kind === "") {
       // kubectl prints the same empty List for every kind.
       const isEmpty = !this.#files.has(file);
-      if (isEmpty && /(?:pdb|budget)[^/\\]*$/i.test(file.file))
-        this.addItem("poddisruptionbudget", file);
+      if (isEmpty && /(?:pdb|budget)[^/\\]*$/i.test(file.file)) this.addItem(BUDGETS, file);
       return;
     }
     const kinds = this.#files.get(file) ?? new Map<string, number>();
@@ -74,6 +98,8 @@ export class Coverage {
     const isSaid = (kind: string): boolean =>
       this.seen.has(kind) || all.some((each) => each.kind === kind);
     if (this.seen.has("pod")) {
+      if (!this.#showsBudgets() && !all.some(({ kind }) => kind === BUDGETS))
+        all.push(UNLISTED_BUDGETS);
       if (!isSaid(WEBHOOKS)) all.push(NO_WEBHOOKS);
       const missing = OF_ADMISSION.filter(([, ...kinds]) => !kinds.some(isSaid));
       const words = missing
@@ -110,7 +136,7 @@ export class Coverage {
       ...[...doubts].filter(({ kind }) => kind === undefined || !supplied.has(kind)),
       ...[...this.#cut].map(
         (kind): Doubt => ({
-          about: kind === "poddisruptionbudget" ? "evictions" : "pods",
+          about: kind === BUDGETS ? "evictions" : "pods",
           reason: `the last pages of the ${kind} list are missing`,
           kind,
         }),

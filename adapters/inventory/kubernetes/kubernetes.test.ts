@@ -3,6 +3,7 @@ import { stringify } from "yaml";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import type { Inventory } from "../../../core/operate/capacity/index.js";
 import { readInventory } from "../index.js";
+import { NO_BUDGETS } from "./testing/objects.js";
 
 type Json = Record<string, unknown>;
 
@@ -89,7 +90,7 @@ test.each([
     spec: { replicas: 2 },
     status,
   };
-  const { doubts = [] } = read(list(node("n-1"), pod("web"), api));
+  const { doubts = [] } = read(list(node("n-1"), pod("web"), api, NO_BUDGETS));
   expect(doubts.map(({ reason }) => reason)).toEqual(reasons);
 });
 

@@ -101,6 +101,7 @@ export class KubernetesReader {
     if (document.isMissing) return;
     const named = Array.isArray(document.value) ? "" : kindOf(document);
     this.#coverage.seen.add(itemKind(named) || dumped);
+    this.#coverage.dumped.add(dumped);
     if (file.file.startsWith(LIVE_LISTING)) this.#snapshot.liveKinds.add(dumped);
     const items = itemsOf(document);
     if (items !== null) {
@@ -113,8 +114,10 @@ export class KubernetesReader {
     const [, group] = /^(.*)\//.exec(document.get("apiVersion").text()) ?? [];
     const kind = group !== undefined && (own === "node" || own === "pod") ? `${own}.${group}` : own;
     if (this.#only?.(kind, document) === false) return;
-    if (list !== "" && dumped === "") this.#coverage.addItem(kind, file);
-    this.#addObject(kind, document, file, list === "" && dumped === "");
+    const isAlone = list === "" && dumped === "";
+    if (isAlone) this.#coverage.addLone(kind, file);
+    else if (dumped === "") this.#coverage.addItem(kind, file);
+    this.#addObject(kind, document, file, isAlone);
   }
 
   /** What the objects lack, given what their sources are known to lack. Call it after `finish`. */

@@ -1,6 +1,10 @@
 import { Command } from "commander";
 import type { Kubectl } from "../../../adapters/clients/kubernetes/index.js";
-import { COLLECT_COMMAND, type WholeInventory } from "../../../adapters/inventory/index.js";
+import {
+  COLLECT_COMMAND,
+  UNLISTED_BUDGETS,
+  type WholeInventory,
+} from "../../../adapters/inventory/index.js";
 import {
   dryRuns,
   verificationOf,
@@ -137,7 +141,7 @@ export async function judgeDrains(
   const flags = gate?.flags ?? typed;
   const kubernetes =
     gate && inventory.kubernetes ? withoutGatePods(inventory.kubernetes) : inventory.kubernetes;
-  const lacking = gate
+  const allLacking = gate
     ? [...gate.doubts, ...doubts, ...unchecked].filter((doubt) => shutsGate(doubt, flags))
     : doubts.filter(({ about }) => about !== "policy");
   if (kubernetes === undefined) {
@@ -156,6 +160,9 @@ export async function judgeDrains(
     return { name, after: 0 };
   });
   const nodes = chosenNodes(kubernetes, flags);
+  const lacking = allLacking.filter(
+    (doubt) => doubt !== UNLISTED_BUDGETS || dependsOnBudgets(kubernetes, nodes, flags),
+  );
   const options = optionsOf(flags, Date.now());
   if ((flags.skipWaitForDeleteTimeout ?? 0) > 0 && !options.skipsStuckPods)
     console.error(
@@ -271,4 +278,19 @@ function matching(flag: string, pattern: string, names: readonly string[]): numb
   const meant = nearest(pattern, names);
   const advice = meant === null ? "Correct the name." : `Did you mean ${meant}?`;
   return refuseIn(flag, JSON.stringify(pattern), "a name from the inventory", advice);
+}
+
+/** A budget can refuse an eviction. It also shows that a StatefulSet needs a majority, which a gate does not judge. */
+function dependsOnBudgets(
+  { owners, pods }: Snapshot,
+  nodes: readonly number[],
+  { disableEviction, gate }: DrainFlags,
+): boolean {
+  const drained = new Set(nodes);
+  return pods.some(({ node, owner }) => {
+    if (node === null || !drained.has(node)) return false;
+    const kind = owner === null ? undefined : owners[owner]?.kind;
+    if (disableEviction) return kind === "StatefulSet" && !gate;
+    return kind !== "DaemonSet" && kind !== "Node";
+  });
 }

@@ -12,6 +12,7 @@ import type { CapacityForecast, Inventory } from "../../../core/operate/capacity
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { shutsGate } from "./gate.js";
 import { openInventory, originRows } from "./inventory.js";
+import { NO_BUDGETS } from "./testing/cluster.js";
 
 const top = mkdtempSync(join(tmpdir(), "orrery-inventories-"));
 afterAll(() => rmSync(top, { recursive: true }));
@@ -105,7 +106,7 @@ describe("files and folders", () => {
       },
       ["pods", "evictions"],
     ],
-    ["folder", { "nodes.yaml": nodes, "more/pods.json": pods, "package.json": {} }, []],
+    ["folder", { "nodes.yaml": nodes, "more/pods.json": pods, "package.json": {} }, ["evictions"]],
   ])("a %s is read, and says what it lacks", (name, files, lacks) => {
     for (const [path, content] of Object.entries(files)) save(`${name}/${path}`, content);
     const inventory = openInventory([join(top, name)], {});
@@ -260,7 +261,7 @@ describe("plan capacity --down", () => {
       /^Failed \(update\): no, the update must delete pods without a controller on a/,
     ],
     [
-      [pod("w1", "a", { ...cores(1), ...claim })],
+      [pod("w1", "a", { ...cores(1), ...claim }), NO_BUDGETS],
       /^Could not tell \(update\): shop\/w1: the volume of its claim/,
     ],
   ])("is green only if every drain finishes (%#)", (items, title) => {

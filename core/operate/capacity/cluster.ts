@@ -57,9 +57,10 @@ export class Cluster {
     });
     this.podsOn = podsOn;
     this.waiting = waiting;
-    const { kubernetes } = inventory;
+    const { doubts, kubernetes } = inventory;
+    const budgetGap = doubts?.find(({ kind }) => kind === "poddisruptionbudget")?.reason;
     this.kubernetes =
-      kubernetes === undefined ? null : new KubernetesPlaces(kubernetes, seed, asked);
+      kubernetes === undefined ? null : new KubernetesPlaces(kubernetes, seed, asked, budgetGap);
   }
 
   /** What becomes of the pods of some hosts, by name. A packing also says how many more of `size` fit then. */

@@ -31,6 +31,7 @@ import {
   unusedOn,
   usedBy,
   usedOn,
+  type WorkloadLoss,
   watchWorkloads,
   withSpareNodes,
 } from "../../models/kubernetes/index.js";
@@ -61,10 +62,13 @@ export class KubernetesPlaces {
   readonly #plane: ControlPlane;
   readonly #seed: number;
   readonly #asked: readonly PodSpec[];
+  readonly #budgetGap: string | undefined;
   /** The cluster with the nodes that its pools can add, by how many nodes may be away. */
   readonly #growing = new Map<number, ControlPlane>();
 
-  constructor(snapshot: Snapshot, seed: number, asked: readonly PodSpec[]) {
+  /** @param budgetGap - why the snapshot may lack budgets, as a clause */
+  constructor(snapshot: Snapshot, seed: number, asked: readonly PodSpec[], budgetGap?: string) {
+    this.#budgetGap = budgetGap;
     this.#asked = asked;
     this.#plane = settled(snapshot, asked);
     this.#cluster = this.#plane.cluster;
@@ -125,7 +129,18 @@ export class KubernetesPlaces {
       workloads: workloads.sort((a, b) => b.before - a.before),
       gone: pods.filter(isOrphan).map(({ name }) => name),
       ...seen,
+      doubts: [...seen.doubts, ...this.#majorityDoubts(workloads)],
     };
+  }
+
+  /** Only its budget shows that a StatefulSet needs the majority that it has lost. */
+  #majorityDoubts(losses: readonly WorkloadLoss[]): string[] {
+    if (this.#budgetGap === undefined) return [];
+    const members = new Map(this.#cluster.workloads.map(({ name, members }) => [name, members]));
+    return losses
+      .filter(({ after, fate }) => after > 0 && fate !== "stays-down")
+      .filter(({ after, name }) => 2 * after <= (members.get(name) ?? 0))
+      .map(({ name }) => `${name} loses its majority, and ${this.#budgetGap}`);
   }
 
   /** The likely course if the nodes are drained together, and return later. */

@@ -45,6 +45,13 @@ export const budget = (app: string, limit: object, metadata = {}): Item => ({
   spec: { selector: { matchLabels: { app } }, ...limit },
 });
 
+/** What the API server says of a cluster without budgets. */
+export const NO_BUDGETS: Item = {
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudgetList",
+  items: [],
+};
+
 export const deployment = (app: string, replicas?: number, metadata = {}): Item => ({
   apiVersion: "apps/v1",
   kind: "Deployment",

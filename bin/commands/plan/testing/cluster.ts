@@ -3,15 +3,23 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { vi } from "vitest";
 import { stringify } from "yaml";
+import { NO_BUDGETS } from "../../../../adapters/inventory/kubernetes/testing/objects.js";
 import { planCommand } from "../plan.js";
 
 export * from "../../../../adapters/inventory/kubernetes/testing/objects.js";
 
-export const list = (...items: readonly object[]): object => ({
+/** What `kubectl get` prints, which does not show what it was asked for. */
+export const plainList = (...items: readonly object[]): object => ({
   apiVersion: "v1",
   items,
   kind: "List",
 });
+
+/** The same, but a list with nodes also shows that it has all budgets. */
+export function list(...items: readonly object[]): object {
+  const hasNodes = items.some((item) => "kind" in item && item.kind === "Node");
+  return hasNodes ? plainList(...items, NO_BUDGETS) : plainList(...items);
+}
 
 /** Several documents, as `helm template` prints them. */
 export const documents = (...items: readonly object[]): string =>

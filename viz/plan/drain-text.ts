@@ -212,8 +212,8 @@ export function drainAnswer(forecast: DrainForecast, input: InputRemarks): strin
   const told = parts.filter(([some]) => some.length > 0);
   const clauses = told.map(([some, before, after]) => before + subject(some) + after);
   const anyEnds = having("drains").length + having("needs-flags").length > 0;
-  // An empty list in a file with the right name may also come from a kubectl that was refused.
-  if (budgets === 0 && anyEnds && gaps.length === 0 && !options.disableEviction)
+  // Even an empty list in pdb.json may come from a kubectl that was refused.
+  if (budgets === 0 && anyEnds && !options.disableEviction)
     clauses.push("no disruption budget was read");
   const text = clauses.join("; ");
   return anyEnds && gaps.length > 0 ? `${AS_SHOWN}, ${text}` : text;

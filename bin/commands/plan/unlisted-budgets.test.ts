@@ -47,6 +47,11 @@ test.each<[string, Record<string, string | object>, number]>([
   expect((await plan("drain", files)).code).toBe(code);
 });
 
+test("the first line of a drain says that no budget was read", async () => {
+  const { text } = await plan("drain", { all: plainList(...WEB) });
+  expect(text).toMatch(/^Could not tell .*; no disruption budget was read/);
+});
+
 test("a gate stays shut until the budgets are listed", async () => {
   const { code, text } = await plan("drain --gate", { all: plainList(...WEB) });
   expect([code, text]).toEqual([

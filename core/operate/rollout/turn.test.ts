@@ -95,6 +95,7 @@ test("the waves of a retry count from its own start if the release has worked no
   world.defect = "damaged";
   expect(world.start({ waves }).finish().outcome).toBe("halted");
   world.defect = "none";
-  expect(world.start({ waves }, { retry: true, epoch: 2 * HOUR }).finish().outcome).toBe("done");
+  const retry = world.start({ waves, soak: MINUTE }, { retry: true, epoch: 2 * HOUR });
+  expect(retry.finish().outcome).toBe("done");
   expect(world.reboots[1]?.at).toBeGreaterThan(HOUR);
 });

@@ -232,10 +232,10 @@ test("a folder is entered through its index.ts", () => {
   expect(past.map(show)).toEqual([]);
 });
 
-/** The order of the top folders: `core` < `sim`, `viz` < `adapters` < `check` < `bin`. */
+/** The order of the top folders: `core` < `viz` < `sim` < `adapters` < `check` < `bin`. */
 const ALLOWED: Record<string, readonly string[]> = {
   core: ["core"],
-  sim: ["core", "sim"],
+  sim: ["core", "sim", "viz"],
   viz: ["core", "viz"],
   adapters: ["core", "sim", "viz", "adapters"],
   check: ["core", "sim", "viz", "adapters", "check"],
@@ -249,6 +249,15 @@ test("between folders, arrows point to core, and viz never reads a world", () =>
     .flatMap(importsIn)
     .filter((i) => i.specifier.startsWith("."))
     .filter((i) => !(ALLOWED[top(i.from)] ?? []).includes(top(i.target)));
+  expect(wrong.map(show)).toEqual([]);
+});
+
+test("the simulator takes only the analysis of logs from viz, and only to judge a run", () => {
+  const wrong = importsIn("sim")
+    .filter((i) => top(i.target) === "viz")
+    .filter(
+      (i) => !(i.from.startsWith("sim/runs/judges/") && i.target.startsWith("viz/analysis/")),
+    );
   expect(wrong.map(show)).toEqual([]);
 });
 

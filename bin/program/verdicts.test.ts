@@ -1,6 +1,7 @@
 /** One table: each command that judges, on a healthy, a harmful and an unreadable input. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { cluster, type PropertyViolation } from "../../check/index.js";
 import { LogDecoder, LogEncoder, VERDICT_WORDS } from "../../core/kernel/index.js";
 import { budget, list, nodes, pods } from "../commands/plan/testing/cluster.js";
 import { scratch } from "../testing/program.js";
@@ -79,6 +80,58 @@ describe.each<[string, string[], (string | string[])[]]>([
       expect([xml.includes("<failure"), xml.includes("<error")]).toEqual([code === 1, code === 3]);
     },
   );
+});
+
+test.each([
+  ...CASES.map(([name, , verdict], i) => [name, verdict, SCENARIOS[i] ?? ""]),
+  ["untested", "unknown", scenario("untested", "sometimes: [raft-snapshot-sent]")],
+])(
+  "the library gives a scenario that is %s the verdict of the command, %s",
+  async (_, verdict, path) => {
+    const { out } = await orrery("check", path, "-n", "100", "-w", "1", "--json");
+    const { judgement } = await cluster(path)
+      .check({ seeds: 100 })
+      .then(
+        () => ({ judgement: { verdict: "passed" } }),
+        (error: PropertyViolation) => error.report,
+      );
+    expect([JSON.parse(out).verdict, judgement.verdict]).toEqual([verdict, verdict]);
+  },
+);
+
+test.each(["check", "run"])(
+  "each reader of the log of %s begins with the violated property",
+  async (verb) => {
+    const properties = file(
+      "down.mjs",
+      'export const never = { "all are up": (now) => now.hosts.every(({ up }) => up) };',
+    );
+    const log = verb === "run" ? at("property.orlog") : at("property/failure.orlog");
+    const out = verb === "run" ? ["-q", "--out", log] : [...ONE_SEED, "--out", at("property")];
+    expect((await orrery(verb, SCENARIOS[0] ?? "", "--properties", properties, ...out)).code).toBe(
+      1,
+    );
+    const answer = /^\**Failed \(all are up\): "all are up" was true at 0:00:/;
+    for (const reader of [["explain"], ["report"], ["report", "--markdown"], ["replay"]])
+      expect((await orrery(...reader, log)).out.replaceAll("\\", ""), reader.join(" ")).toMatch(
+        answer,
+      );
+    await orrery("report", log, "--html", at("property.html"));
+    expect(readFileSync(at("property.html"), "utf8")).toMatch(
+      /class="sentence">Failed \(all are up\)/,
+    );
+    expect(JSON.parse((await orrery("explain", log, "--json")).out)[0].judgement.verdict).toBe(
+      "failed",
+    );
+    expect((await orrery("explain", `${log}@1s`)).out).not.toContain("all are up");
+    expect((await orrery("verify", log)).code).toBe(0);
+  },
+);
+
+test("explain gives no all-clear for a run without a verdict", async () => {
+  const { out } = await orrery("explain", await logOf(SCENARIOS[2]));
+  expect(out).toMatch(/^Could not tell \(wbe.service\)/);
+  expect(out).not.toContain("Nothing went wrong");
 });
 
 test.each(["check", "run"])("%s passes once its open property is accepted", async (verb) => {

@@ -1,5 +1,5 @@
 import { PluginError } from "../../core/checks/cluster/index.js";
-import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { formatDiagnostic, type Judgement, type Parsed } from "../../core/kernel/index.js";
 import {
   drawFaultPlan,
   faultOption,
@@ -34,11 +34,14 @@ import {
   engineLines,
   findingOf,
   gapsIn,
+  type JudgedCheck,
+  judgementOf,
   ROLLOUT_SEEDS,
   sometimesOf,
   storyLines,
   USUAL_SEEDS,
   untestedIn,
+  withDoubtOfVersion,
   type Zero,
 } from "../report/index.js";
 import {
@@ -111,6 +114,8 @@ export interface PropertyFailure {
 
 /** The result of checking properties over many seeds. */
 export interface PropertyReport {
+  /** The verdict and its properties, as `orrery check --json` gives them. */
+  readonly judgement: Judgement;
   readonly runs: number;
   readonly failure: PropertyFailure | null;
   /** In how many runs each property of kind `sometimes` was true. */
@@ -184,7 +189,7 @@ export async function checkProperties(
   const failure = mainFailureOf(row);
   const extent = signal?.aborted ? "interrupted" : seed === undefined ? "complete" : "one-seed";
   const report = await reportOn(row, extent, options);
-  if (failure === null) return withDoubtOfVersion(report, scenario, options);
+  if (failure === null) return report;
   const { verdict, drawn, shrunk } = failure;
   const plans =
     faults === undefined
@@ -211,16 +216,9 @@ export async function checkProperties(
   return { ...report, failure: { ...about, drawn, ...plans } };
 }
 
-/** A pass under the rules of another version must not let a test pass. */
-export function withDoubtOfVersion(
-  report: PropertyReport,
-  scenario: Scenario,
-  { rules }: Seeds,
-): PropertyReport {
+function doubtOfVersion(scenario: Scenario, rules: number | undefined): string | null {
   const reason = whyPassProvesNoFix(scenario, { rules }, "this call");
-  if (reason === null) return report;
-  const advice = "to search for the failure again, leave out rules, seed and faults";
-  return { ...report, untested: [...report.untested, `${reason}; ${advice}`] };
+  return reason && `${reason}; to search for the failure again, leave out rules, seed and faults`;
 }
 
 function seedsOf(
@@ -249,7 +247,7 @@ export function withChosen(scenario: Scenario, options: Seeds): Scenario {
 export async function reportOn(
   row: CheckRow,
   extent: Extent,
-  { isUpdateImplied = false, dropped = [] }: Calls = {},
+  { isUpdateImplied = false, dropped = [], rules }: Calls & Pick<Seeds, "rules"> = {},
 ): Promise<PropertyReport> {
   const { tally, doubts } = row;
   const gaps = await gapsIn(row, {
@@ -258,7 +256,16 @@ export async function reportOn(
     dropped,
     howToAccept: (name) => `give cluster() the option accept: [${JSON.stringify(name)}]`,
   });
+  const check: JudgedCheck = {
+    rows: [{ ...row, ...gaps, failure: mainFailureOf(row) }],
+    kind: "own",
+    interrupted: extent === "interrupted",
+  };
+  const judgement = judgementOf(
+    withDoubtOfVersion(check, (scenario) => doubtOfVersion(scenario, rules)),
+  );
   return {
+    judgement,
     runs: tally.runs,
     failure: null,
     reached: sometimesOf(tally),
@@ -267,7 +274,7 @@ export async function reportOn(
     ...(row.notRun?.length && { notRun: row.notRun }),
     ...(row.sweep && { sweep: row.sweep }),
     ...(row.remedies && { remedies: row.remedies }),
-    untested: untestedIn(gaps),
+    untested: untestedIn({ open: judgement.properties.filter(({ state }) => state === "open") }),
     warnings: [
       ...gaps.warnings,
       ...row.findings.flatMap(({ name, isAccepted }) => (isAccepted ? `accepted: ${name}` : [])),

@@ -344,7 +344,7 @@ export class Cluster {
     keepCompiledCode();
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
-    if (failure === null && report.untested.length === 0) {
+    if (report.judgement.verdict === "passed") {
       warn([...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
       return tested ? report.tested : undefined;
     }

@@ -4,9 +4,8 @@ import { fileURLToPath } from "node:url";
 import { LogWriter } from "../../adapters/files/orlog/index.js";
 import { formatDiagnostic } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
-import { runToEnd } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
-import { evidenceOf, headerOf, saveDisks, saveTrace } from "../report/index.js";
+import { evidenceOf, headerOf, recordFailure, saveDisks, saveTrace } from "../report/index.js";
 import type { PropertyFailure } from "./check.js";
 
 /** Writes the log of a failure into a folder, and returns lines for its message. It never throws, which would hide the failure. */
@@ -34,12 +33,12 @@ export function saveLog(out: string | URL, checked: Scenario, failure: PropertyF
 
 function writeLog(path: string, scenario: Scenario, failure: PropertyFailure): void {
   const { seed, plan, broken } = failure;
-  const origin = { scenario, seed, plan, lastsUntil: broken.at };
+  const origin = { scenario, seed, plan };
   // A test runs again and again, so its latest log replaces the one before.
   const log = LogWriter.create(path, headerOf(origin, broken), { overwrite: true, sync: "close" });
   if (!log.ok) throw new Error(log.diagnostics.map(formatDiagnostic).join("\n"));
   try {
-    runToEnd(origin, { causes: true, record: (record) => void log.value.write(record) });
+    recordFailure(origin, broken, (record) => void log.value.write(record));
     const problem = log.value.sync();
     if (problem !== null) throw new Error(formatDiagnostic(problem));
   } finally {

@@ -8,7 +8,7 @@ import {
 import type { FaultPlan } from "../../sim/scenario/index.js";
 import { uncaughtLines, type Zero } from "../report/index.js";
 import { Tally } from "../search/index.js";
-import { checkedPlan, reportOn, whyUndecided, withChosen, withDoubtOfVersion } from "./check.js";
+import { checkedPlan, reportOn, whyUndecided, withChosen } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
 
 /** The options of `check` that apply to a series. */
@@ -65,11 +65,14 @@ export class ClusterSeries {
   async conclude(): Promise<Tested> {
     const tally = tallyOf(this.#runs);
     const isUpdateImplied = this.#runs.some((run) => run.isUpdateImplied);
-    const calls = { isUpdateImplied, dropped: [...this.#dropped.values()] };
-    const found = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", calls);
-    const report = withDoubtOfVersion(found, tally.subject.scenario, this.options);
+    const calls = {
+      isUpdateImplied,
+      dropped: [...this.#dropped.values()],
+      rules: this.options.rules,
+    };
+    const report = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", calls);
     const errors = uncaughtLines(report.tested);
-    if (report.untested.length > 0) {
+    if (report.judgement.verdict !== "passed") {
       throw new PropertyViolation([whyUndecided(report), ...errors].join("\n"), report);
     }
     warn([...report.warnings, ...errors], {});

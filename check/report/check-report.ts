@@ -1,17 +1,15 @@
 /** What a check has found out, before it is put into words, JSON or JUnit. */
-import type { CheckResult, CheckRow, ShrunkFailure } from "../search/index.js";
+import type { CheckResult } from "../search/index.js";
 import type { DrillReport } from "./drills.js";
 import type { ExplainedFinding, RealTimeTotals, WrittenFailure } from "./json.js";
 import type { ListedFinding } from "./listed.js";
-import type { Gaps } from "./untested.js";
+import type { JudgedCheck, JudgedSubject } from "./verdict.js";
 
 /** What is reported of one subject. */
-export interface SubjectReport extends CheckRow, Gaps {
+export interface SubjectReport extends JudgedSubject {
   /** What the text calls it. */
   readonly name: string;
   readonly findings: readonly ListedFinding[];
-  /** That of the first finding that is not accepted; null if the subject has not failed. */
-  readonly failure: ShrunkFailure | null;
   /** The findings that are told in full. */
   readonly stories: readonly ExplainedFinding[];
   /** Absent without drills. */
@@ -27,11 +25,8 @@ export interface SubjectReport extends CheckRow, Gaps {
 }
 
 /** The result of `orrery check`, in any mode. */
-export interface CheckReport extends CheckResult {
+export interface CheckReport extends CheckResult, JudgedCheck {
   readonly rows: readonly SubjectReport[];
-  /** `one`: a scenario. `own`: one with a user's properties or program. `suite`: several. `packaged`: all of Orrery's. */
-  readonly kind: "one" | "own" | "suite" | "packaged";
-  readonly interrupted: boolean;
   /** Whether the text leaves out the statistics. */
   readonly isBrief?: boolean | undefined;
   /** Whether the text says how to accept its findings. */

@@ -12,13 +12,13 @@ export { saveDisks } from "./disks.js";
 export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { entryWarnings } from "./entries.js";
+export { recordFailure } from "./failure-log.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { annotationsOf, summaryOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
 export type { RealTimeTotals, WrittenFailure } from "./json.js";
 export { junitXml, unfinishedXml } from "./junit.js";
 export type { ListedFinding } from "./listed.js";
-export { modelZeros } from "./model-zeros.js";
 export { sentenceOf } from "./moments.js";
 export { podLines } from "./pods.js";
 export { CALLS_OF, CONTENDERS, RESULTS_OF, whyUnjudgedInRun } from "./property-zeros.js";
@@ -27,6 +27,7 @@ export { reportJson, reportLines } from "./report.js";
 export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
 export { rowInProgress } from "./routes.js";
 export { RunNotes } from "./run-notes.js";
+export { judgementOfFailure, judgementOfRun } from "./run-verdict.js";
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";
 export { testText } from "./test-file.js";
@@ -43,5 +44,12 @@ export {
   unrepeatedIn,
   untestedIn,
 } from "./untested.js";
-export { outcomeOf, USUAL_SEEDS, uncheckedIn, verdictOf } from "./verdict.js";
+export {
+  type JudgedCheck,
+  judgementOf,
+  outcomeOf,
+  USUAL_SEEDS,
+  verdictOf,
+  withDoubtOfVersion,
+} from "./verdict.js";
 export { serverZeros, type Zero } from "./zeros.js";

@@ -1,9 +1,14 @@
-import { type Micros, nameMatches } from "../../core/kernel/index.js";
+import { type Micros, RECOVERY } from "../../core/kernel/index.js";
 import { formatTime } from "../../core/view/index.js";
 import { type Broken, isProperty } from "../../sim/runs/index.js";
-import { type Problem, problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
 import {
-  factAt,
+  isOfHosts,
+  lastEvents,
+  type Problem,
+  problemsIn,
+  storyOf,
+} from "../../viz/analysis/incident/index.js";
+import {
   inLogOrder,
   type LoggedFact,
   phraseAt,
@@ -85,12 +90,25 @@ function builtInExplanation(
   if (!isProperty(broken)) {
     return storyOfViolation(timeline, index) ?? worstProblem(timeline, index, whole);
   }
+  if (broken.name === RECOVERY) return lastingHarm(timeline, broken);
   const problem = problemsIn(timeline).find(({ kind }) => kind === "property");
-  if (problem === undefined) {
-    return { sentence: sentenceOf(broken), moments: lastEvents(timeline, units) };
+  if (problem === undefined || isOfHosts(timeline)) {
+    const events = lastEvents(timeline, timeline.length - 1, units);
+    return { sentence: sentenceOf(broken), moments: events.map(momentOf) };
   }
   const { sentence, steps } = storyOf(timeline, problem);
   return { sentence, moments: steps.filter(({ text }) => text !== problem.text).map(momentOf) };
+}
+
+/** The run that is told ends with its scenario, so only the violation knows how long the harm has lasted. */
+function lastingHarm(timeline: Timeline, { detail, claims = [] }: Broken): Explanation {
+  const problem = problemsIn(timeline).find(({ index }) =>
+    claims.includes(timeline.store.seq(index)),
+  );
+  const steps = problem
+    ? storyOf(timeline, problem).steps
+    : lastEvents(timeline, timeline.length - 1, []);
+  return { sentence: detail, moments: steps.filter(({ role }) => role !== "loss").map(momentOf) };
 }
 
 /** Drops all other fields, which would end up in JSON. */
@@ -118,30 +136,4 @@ function atTheEnd(whole: Timeline, problem: Problem): Problem {
     ({ kind, from }) => kind === problem.kind && from === problem.from,
   );
   return { ...problem, text: same?.text ?? problem.text };
-}
-
-/** Events before a violated property that are told. */
-const EVENTS_MAX = 10;
-
-/** Facts that say what a cluster does, in contrast to those of protocols. */
-const TELLING =
-  /^(host\.(up|down|rebooting)|etcd\.stopped|fleet\.(scheduled|unscheduled|fenced|presence-lost|unloaded-all)|fault\.|operator\.action|lock\.(acquired|released)|cluster\.|program\.(started|said|printed|ended))/;
-
-function lastEvents(timeline: Timeline, units: readonly string[]): Moment[] {
-  const moments: Moment[] = [];
-  for (let i = timeline.length - 1; i >= 0 && moments.length < EVENTS_MAX; i--) {
-    const fact = factAt(timeline, i);
-    if (!isTelling(fact, units)) continue;
-    const moment = momentOfFact(timeline, fact);
-    // Two states of a unit can have the same sentence.
-    if (moments[0]?.text === moment.text) moments.shift();
-    moments.unshift(moment);
-  }
-  return moments;
-}
-
-function isTelling({ kind, fields }: LoggedFact, units: readonly string[]): boolean {
-  if (kind === "etcd.role") return fields.role === "leader";
-  if (kind !== "systemd.unit") return TELLING.test(kind);
-  return units.some((asked) => nameMatches(asked, fields.unit));
 }

@@ -8,7 +8,6 @@ import {
   type RunOrigin,
   runHeader,
 } from "../../sim/runs/index.js";
-import { pluginsOf } from "../../sim/simulation/index.js";
 import { withVerdict } from "../../viz/analysis/incident/index.js";
 import { Timeline } from "../../viz/analysis/timeline/index.js";
 
@@ -18,15 +17,10 @@ export interface Recording {
   readonly records: readonly LogRecord[];
 }
 
-/** The header for the log of a run. It names a violated property of programs or daemons, so that `explain` can tell its story. */
+/** The header for the log of a run. It names a violated property, so that `explain` can tell its story. */
 export function headerOf(origin: RunOrigin, broken: Broken | null): LogHeader {
   const header = runHeader(origin);
-  if (broken === null || !isProperty(broken)) return header;
-  const { scenario } = origin;
-  const isTold =
-    scenario.programs !== undefined ||
-    pluginsOf(scenario).some(({ daemons = [] }) => daemons.length > 0);
-  return isTold ? withVerdict(header, broken) : header;
+  return broken !== null && isProperty(broken) ? withVerdict(header, broken) : header;
 }
 
 const NONE_EXPECTED: ReadonlySet<string> = new Set();

@@ -42,6 +42,7 @@ export { runSeeds } from "./seeds.js";
 export {
   SUITE_SHRINK_MS,
   type SuiteRow,
+  situationsIn,
   suiteResultOf,
 } from "./suite.js";
 export { Tally } from "./tally.js";

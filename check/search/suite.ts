@@ -41,6 +41,10 @@ export function suiteResultOf({ rows, failed, failedAfterMs }: CheckResult): Sui
     }),
     failed,
     failedAfterMs,
-    reached: [...new Set(rows.flatMap(({ tally }) => [...tally.situations.keys()]))].sort(),
+    reached: situationsIn(rows),
   };
 }
+
+/** The situations that at least one run reached, sorted. */
+export const situationsIn = (rows: CheckResult["rows"]): SituationName[] =>
+  [...new Set(rows.flatMap(({ tally }) => [...tally.situations.keys()]))].sort();

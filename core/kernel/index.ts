@@ -87,6 +87,8 @@ export {
   type JudgedProperty,
   type Judgement,
   judgeProperties,
+  type LoggedJudgement,
+  RECOVERY,
   VERDICT_WORDS,
   type Verdict,
   verdictOfProperty,

@@ -1,6 +1,7 @@
 import { createHash, type Hash, hashHex, hashText } from "./hash.js";
 import { parseJson } from "./json.js";
 import type { Micros } from "./units.js";
+import { isJudgement, type LoggedJudgement } from "./verdict.js";
 
 /**
  * The newest log format, which this version writes. It also reads all older ones.
@@ -70,7 +71,12 @@ export interface LogRecord {
    * place is the `seq` of the event at which an earlier record continues the chain.
    */
   readonly causes?: readonly (LogCause | number)[];
+  /** Of the end record of a run that was judged. It depends on properties and options that the log lacks, so it is no part of the log hash. */
+  readonly judgement?: LoggedJudgement;
 }
+
+const extraField = (name: string, value: unknown): string =>
+  value === undefined ? "" : ascii(`,"${name}":${JSON.stringify(value)}`);
 
 /** Encodes one log, line by line, in order. */
 export class LogEncoder {
@@ -81,7 +87,7 @@ export class LogEncoder {
     if (this.#sum !== "") throw new Error("the header is the first line of a log");
     const { kind, origin } = header;
     const rest = ascii(JSON.stringify({ kind, origin })).slice(1);
-    const extra = createdBy === undefined ? "" : ascii(`,"createdBy":${JSON.stringify(createdBy)}`);
+    const extra = extraField("createdBy", createdBy);
     const line = this.#seal(`${HEADER_START}${rest}`, extra);
     return line.replace(HEADER_START, `{"orrery":${LOG_VERSION},`);
   }
@@ -89,14 +95,14 @@ export class LogEncoder {
   /** The line of one record with its newline. @throws RangeError if a number is not a count */
   record(record: LogRecord): string {
     if (this.#sum === "") throw new Error("a log begins with its header");
-    const { seq, at, host, type, kind, data, cause, causes } = record;
+    const { seq, at, host, type, kind, data, cause, causes, judgement } = record;
     if (!isCount(seq) || !isCount(at) || !(cause === null || isCount(cause))) {
       throw new RangeError(`not a record: seq ${seq}, at ${at}, cause ${cause}`);
     }
     // A fixed order of keys, so that a reader finds seq and at without parsing.
     const head = `{"seq":${seq},"at":${at},"host":${JSON.stringify(host)},"type":"${type}"`;
     const tail = `"data":${JSON.stringify(data) ?? "null"},"cause":${cause}}`;
-    const extra = causes === undefined ? "" : ascii(`,"causes":${JSON.stringify(causes)}`);
+    const extra = extraField("causes", causes) + extraField("judgement", judgement);
     return this.#seal(ascii(`${head},"kind":${JSON.stringify(kind)},${tail}`), extra);
   }
 
@@ -297,7 +303,8 @@ function isRecord(value: unknown): value is LogRecord {
     TYPES.has(record.type) &&
     typeof record.kind === "string" &&
     (record.cause === null || isCount(record.cause)) &&
-    (record.causes === undefined || isCauses(record.causes))
+    (record.causes === undefined || isCauses(record.causes)) &&
+    (record.judgement === undefined || isJudgement(record.judgement))
   );
 }
 

@@ -1,3 +1,5 @@
+import type { Micros } from "./units.js";
+
 /**
  * The answer of a command that judges. `unknown`: nothing has failed, but something that was asked for was never judged, or input that could
  * change the answer was not understood.
@@ -39,6 +41,29 @@ export interface Judgement {
   readonly unmatched: readonly string[];
 }
 
+/** The judgement of a run as its log keeps it, with what a reader cannot learn from the records. */
+export interface LoggedJudgement extends Judgement {
+  /** The property that the run has violated, with its time and the records that show it. */
+  readonly violated?: object;
+  /** The run ended with problems, which had ended this long afterwards, in µs. */
+  readonly recoveredWithin?: Micros;
+}
+
+/** Whether a value from a log has the shape of a judgement. */
+export function isJudgement(value: unknown): value is LoggedJudgement {
+  const { verdict, properties, unmatched } = Object(value) as Partial<Judgement>;
+  const isProperty = (property: unknown): boolean => {
+    const { name, state = "", detail } = Object(property) as Partial<JudgedProperty>;
+    return typeof name === "string" && typeof detail === "string" && Object.hasOwn(VERDICTS, state);
+  };
+  return (
+    Object.hasOwn(VERDICT_WORDS, verdict ?? "") &&
+    Array.isArray(properties) &&
+    properties.every(isProperty) &&
+    Array.isArray(unmatched)
+  );
+}
+
 const VERDICTS: Readonly<Record<JudgedProperty["state"], Verdict>> = {
   held: "passed",
   broken: "failed",
@@ -73,3 +98,6 @@ export function judgeProperties(
     unmatched: [...new Set(accepted)].filter((name) => !matched.has(name)),
   };
 }
+
+/** The name of the built-in property that no harm outlasts the time that a cluster gets to recover. */
+export const RECOVERY = "recovery";

@@ -70,12 +70,17 @@ export class Claims {
   readonly #frozen = new Map<string, Copy>();
   /** Hosts that do not execute, by the IDs of the faults. */
   readonly #paused = new Map<string, string>();
+  readonly #prototype: object;
   readonly #nameOf: (node: number) => string;
   /** Whether any copy has started. */
   hasStarted = false;
 
-  /** @param nameOf - returns the name of a node of the log */
-  constructor(nameOf: (node: number) => string) {
+  /**
+   * @param nameOf - returns the name of a node of the log
+   * @param prototype - that of each claim, as in `NowOptions`
+   */
+  constructor(nameOf: (node: number) => string, prototype: object = Object.prototype) {
+    this.#prototype = prototype;
     this.#nameOf = nameOf;
   }
 
@@ -86,7 +91,14 @@ export class Claims {
     const name = copyOf(host, fields);
     if (kind === "program.said" || kind === "host.daemon-said") {
       const what = textOf(fields, "what");
-      const said = { who: name, what, value: valueSaid(fields), seconds: at / SECOND, seq };
+      const said = {
+        __proto__: this.#prototype,
+        who: name,
+        what,
+        value: valueSaid(fields),
+        seconds: at / SECOND,
+        seq,
+      };
       const earlier = this.#said.get(what);
       if (earlier === undefined) this.#said.set(what, [said]);
       else earlier.push(said);

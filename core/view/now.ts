@@ -104,6 +104,10 @@ export interface NowOptions {
   readonly onUnit?: (unit: string) => void;
   /** Called with each word that `said` is asked for. */
   readonly onWord?: (word: string) => void;
+  /** Called whenever the state of etcd is read. */
+  readonly onEtcd?: () => void;
+  /** The prototype of the cluster, its hosts and its stored keys. It can refuse a field that they lack. */
+  readonly prototype?: object;
   /** Called with each input that is read, and the number of its items. */
   readonly onInput?: (kind: PropertyInput, name: string, size: number) => void;
   /** True: `onInput` also gets the fields of programs. These are then proxies, which `structuredClone` refuses. */
@@ -125,7 +129,8 @@ export function movingNow(
   at: Micros,
   options: NowOptions,
 ): Now & { seconds: number } {
-  const { onInput = ignore } = options;
+  const { onInput = ignore, onEtcd = ignore, prototype = Object.prototype } = options;
+  const hostNow = (host: HostView): HostNow => hostOf(host, prototype, onEtcd);
   const claims = (): Claims => {
     if (options.claims === undefined) throw new Error("this view has no claims of programs");
     return options.claims;
@@ -139,10 +144,12 @@ export function movingNow(
       return hosts;
     },
     leader() {
+      onEtcd();
       onInput("cluster", "", 1);
       return view().leader?.host ?? null;
     },
     quorum() {
+      onEtcd();
       onInput("cluster", "", 1);
       return view().elections > 0 && view().withoutQuorum.length === 0;
     },
@@ -197,10 +204,13 @@ export function movingNow(
       if (options.stored === undefined) throw new Error("the log of a run does not contain keys");
       const stored = options.stored(prefix);
       onInput("stored", prefix, stored.length);
-      return stored;
+      return stored.map((key) => Object.setPrototypeOf({ ...key }, prototype));
     },
   };
-  return Object.assign(now, { [CLAIMS]: claims, [ON_INPUT]: onInput });
+  return Object.setPrototypeOf(
+    Object.assign(now, { [CLAIMS]: claims, [ON_INPUT]: onInput }),
+    prototype,
+  );
 }
 
 const CLAIMS = Symbol.for("orrery.claims");
@@ -257,17 +267,21 @@ function activeUnits(host: HostView, pattern: string): string[] {
   return names;
 }
 
-function hostNow(host: HostView): HostNow {
+function hostOf(host: HostView, prototype: object, onEtcd: () => void): HostNow {
   const { name, group, zone, version } = host;
-  return {
+  const fields: HostNow = {
     name,
     group,
     zone,
     version,
     up: host.power === "up",
-    etcd: roleLabel(host),
+    get etcd() {
+      onEtcd();
+      return roleLabel(host);
+    },
     get units() {
       return new Map([...host.units].map(([unit, { active }]) => [unit, active]));
     },
   };
+  return Object.setPrototypeOf(fields, prototype);
 }

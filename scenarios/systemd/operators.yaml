@@ -6,6 +6,8 @@ about: >-
   Each host has a few units with other dependencies between them. Every seed runs other commands. What systemd
   does with them is checked against its manual pages.
 duration: 70s
+# Its units are made to fail, and to stop each other.
+accept: [recovery]
 hosts:
   - name: chain
     member: false

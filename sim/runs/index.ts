@@ -80,9 +80,11 @@ export {
   sameFailure,
   verdictOf,
   verdictOfCrash,
+  withRecovery,
 } from "./judges/judge.js";
 export type { WriteFact } from "./judges/operator-writes.js";
 export { PropertyMonitor } from "./judges/property-monitor.js";
+export { Recovery, type RecoveryResult } from "./judges/recovery.js";
 export { GATES_PASS, ROLLOUT_IS_DONE, whenRebooted } from "./judges/rollouts.js";
 export { NONE_STAYS_DOWN } from "./judges/stays-down.js";
 export { StoredKeys } from "./judges/stored-keys.js";

@@ -1,5 +1,6 @@
 /** What the names of `accept` mean for a scenario and its runs. */
 import { INVARIANTS } from "../../core/checks/cluster/index.js";
+import { RECOVERY } from "../../core/kernel/index.js";
 import type { Scenario } from "./scenario.js";
 
 /** In `allowUntested`, this name lets addons of Node reach the real machine. It lifts a guard, so `accept` never passes it on. */
@@ -40,6 +41,8 @@ export function acceptedInRuns(
 ): string[] {
   // Any word may be the name of an executable that a script starts.
   const mayAct = (name: string): boolean =>
-    skipInvariants.includes(name) || (programs !== undefined && !isPhrase(name));
+    skipInvariants.includes(name) ||
+    name === RECOVERY ||
+    (programs !== undefined && !isPhrase(name));
   return [...new Set(names)].filter(mayAct);
 }

@@ -15,7 +15,7 @@ export class Journal {
   /** Number of those steps so far. */
   daemonSteps = 0;
 
-  readonly #observer: RunObserver | undefined;
+  #observer: RunObserver | undefined;
   /** Whether nobody reads facts of hosts and checkpoints. They still get their numbers. */
   readonly #skipsHosts: boolean;
   readonly #causes: Causes | null;
@@ -51,6 +51,11 @@ export class Journal {
     const facts = this.#opening?.facts ?? [];
     this.#opening = null;
     for (const { host, kind, data } of facts) this.fact(0, host, kind, data, null);
+  }
+
+  /** Passes all further records to another observer. */
+  redirect(observer: RunObserver): void {
+    this.#observer = observer;
   }
 
   /** Ends the current action, since the simulation takes its next event. */

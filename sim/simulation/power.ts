@@ -26,8 +26,12 @@ export class PowerSupply {
     this.#outages[node] = (this.#outages[node] as number) - 1;
   }
 
+  isOn(node: NodeIndex): boolean {
+    return this.#switchedOn[node] === 1;
+  }
+
   /** Whether a host has power. */
   hasPower(node: NodeIndex): boolean {
-    return this.#switchedOn[node] === 1 && this.#outages[node] === 0;
+    return this.isOn(node) && this.#outages[node] === 0;
   }
 }

@@ -46,6 +46,10 @@ export class PowerSwitches {
     this.#bringPower(node);
   }
 
+  isOn(node: NodeIndex): boolean {
+    return this.#parts.power.isOn(node);
+  }
+
   #bringPower(node: NodeIndex): void {
     if (this.#hosts[node]?.power !== "off" || !this.#parts.power.hasPower(node)) return;
     this.#parts.steps.step(node, { kind: "power-on" }, -1);

@@ -3,7 +3,7 @@ import type { Expectation, MeasureKind, Scenario } from "../scenario/index.js";
 import { DURATION_MAX } from "../scenario/index.js";
 
 /** Upper end of a count that is open in the file. */
-const COUNT_MAX = 1_000_000;
+export const COUNT_MAX = 1_000_000;
 
 type Counted = Extract<Expectation, { readonly count: unknown }>;
 

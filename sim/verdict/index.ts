@@ -14,7 +14,12 @@ export { AvailabilityMonitor } from "./availability.js";
 export { scheduleChecks } from "./check-times.js";
 export type { ConcludedRun } from "./concluded-run.js";
 export { EtcdView } from "./etcd-view.js";
-export { describe as describeExpectation, MEASURE_NAMES, showValue } from "./expectation-text.js";
+export {
+  COUNT_MAX,
+  describe as describeExpectation,
+  MEASURE_NAMES,
+  showValue,
+} from "./expectation-text.js";
 export { ExpectationMonitor } from "./expectations.js";
 export { concludeHistory } from "./histories.js";
 export type { Measurement } from "./measures.js";

@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import type { CauseTests } from "../analysis/incident/index.js";
+import { type CauseTests, leadOf, storyOf } from "../analysis/incident/index.js";
 import { cutShort, type Timeline } from "../analysis/timeline/index.js";
 import { clockText } from "./clock.js";
 import { type Incident, incidentOf, type LaneState, statesAt } from "./page/index.js";
@@ -24,7 +24,8 @@ const BETWEEN_S = 0.25;
 export function asciicast(timeline: Timeline, title: string, tests?: CauseTests): string {
   const { incident, stories } = incidentOf(timeline, tests);
   const [story] = stories;
-  const sentence = `${cutShort(timeline) ?? ""} ${story?.sentence ?? "Nothing went wrong"}.`.trim();
+  const sentence =
+    `${cutShort(timeline) ?? ""} ${leadOf(timeline, story ?? storyOf(timeline)).join(". ")}.`.trim();
   const { marks = [], view = [0, incident.end] as const } = incident.problems[0] ?? {};
   const frames: { readonly at: Micros; readonly steps: number }[] = [];
   marks.forEach(({ at }, i) => {

@@ -1,4 +1,4 @@
-import type { Micros } from "../../core/kernel/index.js";
+import type { Judgement, Micros } from "../../core/kernel/index.js";
 
 /** Facts about a run that its log does not contain. */
 export interface ReportContext {
@@ -157,11 +157,11 @@ export interface ReportLoss {
 /** The state of the cluster at the end, and everything that it lost before. */
 export interface ReportHealth {
   /**
-   * `recovered`: nothing is lost at the end. `unhealthy`: something is, or a cloud-config or a unit of a
+   * `recovered`: nothing is lost at the end. `recovering`: something is, but it ends soon after the run. `unhealthy`: something stays lost, or a cloud-config or a unit of a
    * host has failed. `unknown`: the log is that of an update service, which sees no cluster, real logs leave it open,
    * or a service that matters is only a stand-in.
    */
-  readonly state: "healthy" | "recovered" | "unhealthy" | "unknown";
+  readonly state: "healthy" | "recovered" | "recovering" | "unhealthy" | "unknown";
   /** What the cluster has lost, for a time or until the end. */
   readonly losses: readonly ReportLoss[];
   /** Why the state is unknown, for real logs without a loss and for runs with a stand-in. */
@@ -189,6 +189,8 @@ export interface ReportProblem {
 
 /** The report of a log, which `--json` prints. Times are in µs. */
 export interface Report {
+  /** The answer of the command or test that wrote the log, with the properties that decide it. Absent if it has judged nothing. */
+  readonly judgement?: Judgement;
   /** Of real logs: the sentence with which `orrery explain` begins. */
   readonly answer?: string;
   /** Only for the log of an update service. */

@@ -1,12 +1,10 @@
-import { MINUTE } from "../../core/kernel/index.js";
 import { isDaemonLog } from "../../core/view/index.js";
 import {
   harmOf,
   isImported,
   leaderOutages,
-  lengthOf,
+  lossesIn,
   type Problem,
-  problemsIn,
   quorumOutages,
   standInsOf,
   storyOf,
@@ -14,14 +12,10 @@ import {
 } from "../analysis/incident/index.js";
 import type { Span, Timeline } from "../analysis/timeline/index.js";
 import type { ReportHealth, ReportLoss } from "./data.js";
-import { stuckDrains } from "./stuck-drains.js";
 
-/** Returns what the cluster of a log lost. These are the problems that `orrery explain` explains, and stuck drains. */
+/** Returns what the cluster of a log lost. */
 export function healthOf(timeline: Timeline): ReportHealth {
-  const problems = [
-    ...problemsIn(timeline).filter((problem) => isLoss(timeline, problem)),
-    ...(isImported(timeline) ? [] : stuckDrains(timeline)),
-  ];
+  const problems = lossesIn(timeline);
   // Units that share a problem have a line each, and each a share of its harm. Real logs keep the order of `explain`.
   const losses = problems
     .flatMap((problem) =>
@@ -50,7 +44,8 @@ export function healthOf(timeline: Timeline): ReportHealth {
 }
 
 function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["state"] {
-  if (losses.some(({ to }) => to === null)) return "unhealthy";
+  if (losses.some(({ to }) => to === null))
+    return timeline.judgement?.recoveredWithin === undefined ? "unhealthy" : "recovering";
   if (standInsOf(timeline).length > 0 || isDaemonLog(timeline.header)) return "unknown";
   if (!isImported(timeline)) return losses.length === 0 ? "healthy" : "recovered";
   if (losses.length === 0)
@@ -59,17 +54,6 @@ function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["
   const isError = ({ kind, index }: Problem) =>
     kind === "error" || timeline.store.kind(index) === "log.complaint";
   return losses.some(isError) || unreadLogs(timeline).length > 0 ? "unknown" : "recovered";
-}
-
-/** A host that waits for longer than this at the end of a run may wait for ever. */
-export const WAIT_MAX = 30 * MINUTE;
-
-/** Invariants and expectations have a verdict of their own, and hosts that wait as they were told to have lost nothing. */
-function isLoss(timeline: Timeline, problem: Problem): boolean {
-  if (problem.kind !== "update")
-    return problem.kind !== "invariant" && problem.kind !== "expectation";
-  if (lengthOf(problem, timeline.duration) < WAIT_MAX) return false;
-  return !["rollout-policy", "reboot-blocked"].includes(storyOf(timeline, problem).rootCause.kind);
 }
 
 function lossesOf(timeline: Timeline, problem: Problem): ReportLoss[] {

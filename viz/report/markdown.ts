@@ -5,6 +5,7 @@ import {
   type CauseTests,
   claimText,
   earlierSentences,
+  leadOf,
   lineText,
   problemsIn,
   remarksOf,
@@ -31,7 +32,7 @@ export function formatMarkdown(
   const report = reportOf(timeline, context);
   const problems = problemsIn(timeline);
   const story = storyOf(timeline, problems[0] ?? null, tests);
-  const { lines = [], sentence, steps } = story;
+  const { lines = [], steps } = story;
   const hasLines = steps.some(({ source }) => source !== undefined);
   const start = startOf(timeline.header);
   const time = start === null ? "time" : "UTC";
@@ -56,8 +57,7 @@ export function formatMarkdown(
   ]);
   return [
     ...(report.cutShort === undefined ? [] : [`> ${escaped(report.cutShort)}`, ""]),
-    `**${escaped(sentence)}.**`,
-    "",
+    ...leadOf(timeline, story).flatMap((sentence) => [`**${escaped(sentence)}.**`, ""]),
     ...lines.flatMap((line) => [`> ${clock(line.from)} ${escaped(lineText(line, clock))}`, ""]),
     ...(steps.length === 0
       ? []

@@ -11,7 +11,7 @@ import {
   withoutErrorName,
 } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../analysis/explain/index.js";
-import { problemsIn } from "../analysis/incident/index.js";
+import { problemsIn, WAIT_MAX } from "../analysis/incident/index.js";
 import {
   type ByKind,
   byKind,
@@ -21,7 +21,6 @@ import {
   type Timeline,
 } from "../analysis/timeline/index.js";
 import type { ReportProblem } from "./data.js";
-import { WAIT_MAX } from "./health.js";
 
 /** Problems by their text, with the hosts that have them. */
 class Problems {

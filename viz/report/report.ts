@@ -17,6 +17,7 @@ import {
 import {
   completedUnits,
   isImported,
+  judgementIn,
   neverScheduled,
   problemsIn,
   storyOf,
@@ -74,7 +75,9 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const told = toldFaults(timeline);
   const unobserved = unobservedTime(timeline);
   const history = ServiceHistory.of(timeline);
+  const judgement = judgementIn(timeline);
   return {
+    ...(judgement && { judgement }),
     ...(isImported(timeline) && { answer: storyOf(timeline).sentence }),
     ...(history && { service: serviceReport(timeline, history) }),
     ...(cut === null ? {} : { cutShort: cut }),

@@ -4,6 +4,7 @@ import {
   formatCount,
   formatDuration,
   formatTime,
+  judgementText,
   listNames,
   printable,
 } from "../../core/view/index.js";
@@ -34,6 +35,7 @@ export function formatReport(report: Report, options: TextOptions): string {
   const tone = tonerOf(options);
   const { time = formatTime } = options;
   const lines = [
+    ...(report.judgement === undefined ? [] : [judgementText(report.judgement)]),
     ...(report.cutShort === undefined ? [] : [tone(report.cutShort, "warn"), ""]),
     ...(report.answer === undefined ? [] : [...paragraph(`${printable(report.answer)}.`, 2), ""]),
     ...summary(report, tone),
@@ -122,7 +124,13 @@ function verdicts(report: Report, tone: Toner, time: Time): string[] {
 
 /** How the cluster fared. */
 export function healthVerdict({ cluster: { state } }: Report, tone: Toner): string {
-  const colours = { healthy: "good", recovered: "warn", unhealthy: "bad", unknown: "dim" } as const;
+  const colours = {
+    healthy: "good",
+    recovered: "warn",
+    recovering: "warn",
+    unhealthy: "bad",
+    unknown: "dim",
+  } as const;
   return `${tone("cluster", "bold")}   ${tone(state.toUpperCase(), colours[state])}`;
 }
 

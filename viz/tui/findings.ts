@@ -94,10 +94,13 @@ export class Findings {
   /** What can be said of a log without problems. */
   get allClear(): string {
     const timeline = this.#timeline;
-    this.#allClear ??=
-      isServiceLog(timeline.header) || isDaemonLog(timeline.header) || isImported(timeline)
-        ? storyOf(timeline, null).sentence
-        : "nothing went wrong in this log";
+    const isTold =
+      isServiceLog(timeline.header) || isDaemonLog(timeline.header) || isImported(timeline);
+    if (this.#allClear === null) {
+      const { sentence, rootCause } = storyOf(timeline, null);
+      this.#allClear =
+        isTold || rootCause.kind !== "none" ? sentence : "nothing went wrong in this log";
+    }
     return this.#allClear;
   }
 

@@ -138,9 +138,12 @@ function lastTimeIn(reader: LogReader): Micros {
 
 /** The text of a record as far as it is compared. A log keeps only what JSON can hold. */
 function textOf(record: LogRecord, withCauses: boolean): string {
-  if (withCauses || record.causes === undefined) return JSON.stringify(record);
-  const { causes: _, ...rest } = record;
-  return JSON.stringify(rest);
+  // A judgement depends on properties, which a log lacks.
+  return JSON.stringify({
+    ...record,
+    judgement: undefined,
+    ...(!withCauses && { causes: undefined }),
+  });
 }
 
 /** Repeats what came from outside at its time, and ends the run where it ended. */

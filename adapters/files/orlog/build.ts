@@ -8,12 +8,13 @@ import type { LogCreator } from "../../../core/kernel/index.js";
 declare const ORRERY_PROGRAM: Program | undefined;
 
 /**
- * The folders whose code decides how a run goes: the simulator, and all that the thread of programs loads. The import test keeps
+ * The folders whose code decides how a run goes and how it is judged: the simulator, and all that the thread of programs loads. The import test keeps
  * this list complete.
  */
 export const DECISIVE: readonly string[] = [
   "core",
   "sim",
+  "viz/analysis",
   "check/thread",
   "check/client",
   "adapters/serve/members",

@@ -5,6 +5,7 @@ import {
   type FailedRun,
   headerOf,
   type Recording,
+  recordFailure,
   type SubjectReport,
   settingsOf,
   testText,
@@ -14,7 +15,7 @@ import { type ShrunkScenario, writeScenario } from "../../../check/search/index.
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { printable, TRACE_FILE } from "../../../core/view/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
-import { type Broken, judge, type RunOrigin, runToEnd } from "../../../sim/runs/index.js";
+import { type Broken, judge, type RunOrigin } from "../../../sim/runs/index.js";
 import { type Scenario, writeDuration } from "../../../sim/scenario/index.js";
 import { choiceWords } from "../../flags/scenario.js";
 import { failAfterResult, type Output, saveOutput, statusOf } from "../../output/index.js";
@@ -85,7 +86,11 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
     ...included,
     { path: files.scenario, kind: "file", content: text },
     { path: files.test, kind: "file", content: test },
-    { path: files.log, kind: "file", content: (write) => writeRun(files.log, run, null, write) },
+    {
+      path: files.log,
+      kind: "file",
+      content: (write) => writeRun(files.log, run, written.run.first, write),
+    },
   ]);
   if (!isSaved) return null;
   const passesWithoutBugs =
@@ -166,13 +171,13 @@ export function saveInFolders(outputs: readonly Output[]): boolean {
 function writeRun(
   path: string,
   { scenario, seed, plan }: RunOrigin,
-  broken: Broken | null,
+  broken: Broken,
   write: (bytes: Uint8Array) => void,
 ): null {
   const origin = { scenario, seed, ...(plan === undefined ? {} : { plan }) };
-  return writeLog(path, headerOf(origin, broken), write, (record) => {
-    runToEnd({ ...origin, lastsUntil: broken?.at }, { causes: true, record });
-  });
+  return writeLog(path, headerOf(origin, broken), write, (add) =>
+    recordFailure(origin, broken, add),
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 import { tryOthers } from "../../../adapters/explain/what-if/index.js";
-import { HOUR } from "../../../core/kernel/index.js";
+import { HOUR, type Judgement } from "../../../core/kernel/index.js";
 import { formatDuration, formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/analysis/explain/index.js";
 import {
@@ -7,7 +7,9 @@ import {
   type CauseTests,
   earlierIn,
   isImported,
+  judgementIn,
   lastOnset,
+  leadOf,
   type Problem,
   problemsIn,
   readingOf,
@@ -64,6 +66,7 @@ export function explainCluster(
           : {};
     const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem, tests));
     const reading = readingOf(timeline);
+    const judgement = judgementIn(timeline);
     const all =
       found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline, past)] : found;
     const earlier = [...past, ...earlierIn(timeline)]
@@ -73,7 +76,13 @@ export function explainCluster(
       [...all, ...earlier].map(
         (one, i): ProblemJson =>
           i === 0
-            ? { ...one, ...whatIf, ...(reading && { reading }), ...(moment && { moment }) }
+            ? {
+                ...one,
+                ...(judgement && { judgement }),
+                ...whatIf,
+                ...(reading && { reading }),
+                ...(moment && { moment }),
+              }
             : one,
       ),
       timeline.duration,
@@ -86,7 +95,7 @@ export function explainCluster(
   const stopped = stoppedUnits(timeline);
   const remark = `Operators have stopped ${listNames(stopped)}.`;
   if (worst === undefined && isUncertain(timeline)) {
-    printStory(timeline, storyOfNothing(timeline, past), moment);
+    printStory(timeline, withLead(timeline, storyOfNothing(timeline, past)), moment);
     if (rebuilt !== null) printRebuilt(rebuilt, flags);
     printEarlier(timeline, earlier);
     printReading(timeline);
@@ -95,14 +104,19 @@ export function explainCluster(
   if (worst === undefined) {
     const asked = at === null ? "" : ` until ${formatTime(at)}`;
     const until = flags.cutShort === undefined ? asked : " until then";
-    console.log(`Nothing went wrong${until}, and no host waits for anything.`);
+    const sentence = `Nothing went wrong${until}, and no host waits for anything`;
+    for (const line of leadOf(timeline, { problem: null, sentence })) console.log(`${line}.`);
     if (stopped.length > 0) console.log(remark);
     printDaemons(timeline);
     return;
   }
   const story = storyOf(timeline, worst, tests);
   const opening = moment === undefined ? "" : openingOf(timeline, problems, end);
-  printStory(timeline, { ...story, sentence: `${opening}${story.sentence}` }, moment);
+  printStory(
+    timeline,
+    withLead(timeline, { ...story, sentence: `${opening}${story.sentence}` }),
+    moment,
+  );
   if (worst.kind === "property" || worst.kind === "invariant") printCopies(timeline, worst.index);
   if (rebuilt !== null) printRebuilt(rebuilt, flags);
   else if (flags.whatIf === true)
@@ -123,6 +137,13 @@ export function explainCluster(
   if (!isTold) printDaemons(timeline);
   printEarlier(timeline, earlier);
   printReading(timeline);
+}
+
+/** Prints the verdict of the log if it has a line of its own, and returns the story with the sentence that follows. */
+function withLead(timeline: Timeline, story: Story): Story {
+  const lead = leadOf(timeline, story);
+  for (const line of lead.slice(0, -1)) console.log(`${line}.`);
+  return { ...story, sentence: lead.at(-1) ?? story.sentence };
 }
 
 /** Says that the first problem is older than the time asked about. Unknown lines may show a newer one, so this is no all-clear. */
@@ -201,6 +222,8 @@ interface ProblemJson
   readonly kind: Problem["kind"] | Story["rootCause"]["kind"];
   /** Present if the problem is an earlier one than those that were asked about. */
   readonly isEarlier?: boolean;
+  /** Of the first problem: the answer of the command or test that wrote the log. */
+  readonly judgement?: Judgement;
   /** Of the first problem, with `--what-if`: what the changes that were tried have done. */
   readonly whatIf?: object | null;
   /** Of the first problem of real logs: how well the logs were read. */

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { SEED_MAX } from "../../../adapters/files/input/index.js";
+import { judgementOfFailure } from "../../../check/report/index.js";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/runs/index.js";
 import { latestEndOf } from "../../../sim/simulation/index.js";
@@ -9,6 +10,7 @@ import {
   chainOf,
   isImported,
   problemOfUnit,
+  problemsIn,
   storyOfUnit,
   unitNames,
   verdictIn,
@@ -23,6 +25,7 @@ import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { openTrace } from "../../input/open-trace.js";
+import { recoveryOf } from "../../input/recovery.js";
 import { findInPlaceOfLogs } from "../../input/scenarios.js";
 import { declareOutputs, statusOf } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
@@ -266,6 +269,11 @@ async function runScenario(
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
   await simulateTo(simulation, until ?? latestEndOf(scenario));
-  if (until === null) simulation.finish(false);
+  if (until !== null) return timeline;
+  simulation.finish(false);
+  // A host that never returns from a reboot in the last minutes is no problem of the log yet.
+  const recovery =
+    problemsIn(timeline).length === 0 ? await recoveryOf(simulation, timeline) : null;
+  if (recovery?.kind === "broken") timeline.conclude(judgementOfFailure(recovery.broken));
   return timeline;
 }

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import {
   findingOf,
+  judgementOfRun,
   podLines,
   RunNotes,
   requestLines,
@@ -69,6 +70,7 @@ import { noteOnDate, noteOnSavedCommand, whyCommandProvesNoFix } from "../../fla
 import { choosePlan, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
+import { recoveryOf } from "../../input/recovery.js";
 import { failAfterResult, isStream } from "../../output/index.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
@@ -78,7 +80,6 @@ import { accept } from "../../terminal/refuse.js";
 import { listGroups, listScenarios } from "./list.js";
 import { diallerOfApiIn, prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
-import { judgementOfRun } from "./verdict.js";
 
 /** The options of `orrery run`. */
 interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
@@ -165,10 +166,13 @@ async function runAndReport(
     scenario.programs === undefined || flags.goTest !== undefined ? null : new RunNotes(scenario);
   // The story of pods needs only facts, which spares it a second run with stacks.
   const records: LogRecord[] | undefined = scenario.pods && [];
+  const ends: LogRecord[] = [];
   const observer: RunObserver = {
     causes: flags.out !== undefined,
     record(record) {
-      log.write(record);
+      // The end record waits for the judgement.
+      if (record.type === "end") ends.push(record);
+      else log.write(record);
       timeline.append(record);
       notes?.record(record);
       records?.push(record);
@@ -190,34 +194,26 @@ async function runAndReport(
     await new Promise((resolve) => setImmediate(resolve));
   }
   const summary = simulation.finish();
-  progress.done();
-  const limit = summary.violations.find(({ invariant }) => isBeyondSimulation(invariant));
-  // What went into a pipe cannot be replayed or indexed.
-  const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
+  const limit = summary.violations.find(({ invariant }) => isBeyondSimulation(invariant));
   if (unfit !== undefined && watched?.monitor.broken) watched.monitor.broken = unfit;
   const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
-  const sum = log.sum();
   const [audited] = facts(timeline, ["program.audited"]);
   const audit = audited && auditOfFact(audited.data);
   const trials = hasTrials(scenario) ? audit : undefined;
-  const savedAs = isSaved ? flags.out : undefined;
   const [requests] =
     watched?.judges.flatMap(({ tested }) => tested?.rollouts?.requests ?? []) ?? [];
-  const value = reportOf(timeline, {
-    wall,
-    events: summary.events,
-    commandLine,
-    ...(sum !== null && { sum }),
-    ...(savedAs !== undefined && { path: savedAs }),
-  });
+  const hasHeld = summary.verdict === "held" && !watched?.monitor.broken;
+  const recovery = hasHeld ? await recoveryOf(simulation, timeline) : null;
+  progress.done();
   const heeded = acceptedInRuns(scenario, flags.accept);
-  const judgement = judgementOfRun({
+  const logged = judgementOfRun({
     simulation,
     summary,
-    report: value,
+    timeline,
     watched,
     properties: properties ?? [],
+    recovery,
     audit,
     unfit,
     doubtOfVersion: whyCommandProvesNoFix(typed, scenario),
@@ -225,6 +221,20 @@ async function runAndReport(
     accepted: flags.optionsFile
       ? []
       : (flags.accept ?? []).filter((name) => !heeded.includes(name)),
+  });
+  timeline.conclude(logged);
+  for (const end of ends) log.write({ ...end, judgement: logged });
+  // What went into a pipe cannot be replayed or indexed.
+  const isSaved = log.close() && !isStream(flags.out ?? "");
+  const sum = log.sum();
+  const savedAs = isSaved ? flags.out : undefined;
+  // The verdict is printed apart from the report, because other lines come between them.
+  const { judgement = logged, ...value } = reportOf(timeline, {
+    wall,
+    events: summary.events,
+    commandLine,
+    ...(sum !== null && { sum }),
+    ...(savedAs !== undefined && { path: savedAs }),
   });
   interruption.finish(judgement.verdict);
   const ofRun = {

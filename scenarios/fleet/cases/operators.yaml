@@ -6,6 +6,8 @@ about: >-
   The units have requirements on their machines and on each other. Every seed runs other commands, and then
   leaves fleet alone.
 duration: 55s
+# batch.service fits only the host of db.service, with which it conflicts.
+accept: [recovery]
 fleet: { agent_ttl: 4s..10s, engine_reconcile_interval: 1s..3s }
 hosts:
   - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }

@@ -8,6 +8,7 @@ import {
   PropertyMistake,
   type WholeRun,
   type WholeRunResult,
+  withRecovery,
 } from "../../runs/index.js";
 import { runsGoTests, secretsOf } from "../../scenario/index.js";
 import { SHARED, strideOf } from "../../simulation/index.js";
@@ -104,7 +105,12 @@ export async function runWhole(
     endedAt: run.at,
     callHashes: run.callHashes?.values,
   };
-  const verdict = outside(() => judged.verdict(false));
+  const ended = outside(() => judged.verdict(false));
+  const recovery = outside(() => judged.recoveryAfter(ended));
+  // The properties are about the run, which is over.
+  run.onSettled = () => {};
+  if (!(await drive(run, shared, () => outside(() => recovery?.nextStop ?? null)))) return null;
+  const verdict = outside(() => withRecovery(ended, recovery));
   const hashed = options.hashesFailure && verdict.failed && { factsHash: hashOfFacts(facts) };
   const begun = hashesBefore !== undefined && {
     beginningHash: hashOfBeginning(facts, run.callHashes?.values ?? [], hashesBefore),

@@ -46,6 +46,8 @@ export interface Tested {
   readonly daemons?: readonly TestedDaemon[];
   /** Runs with properties in which none of your daemons changed its state, or said or sent anything. Absent if 0. */
   readonly idleRuns?: number;
+  /** Runs after which no unexpected harm has lasted. Absent if 0, as with the built-in client, which judges that itself. */
+  readonly recoveries?: number;
 }
 
 /** All copies of a daemon of yours. */
@@ -520,6 +522,7 @@ export function addTested(earlier: Tested, later: Tested): Tested {
         (a, b) => sum(a, b, ["worked"]),
       ),
     }),
+    ...(later.recoveries && { recoveries: (earlier.recoveries ?? 0) + later.recoveries }),
     ...(later.idleRuns && { idleRuns: (earlier.idleRuns ?? 0) + later.idleRuns }),
     ...(later.unreadAssertion && {
       unreadAssertion: earlier.unreadAssertion ?? later.unreadAssertion,

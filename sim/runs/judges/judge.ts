@@ -1,6 +1,7 @@
 import type { SituationName } from "../../../core/checks/cluster/index.js";
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, standInWords } from "../../../core/view/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import type { Fault } from "../../scenario/index.js";
 import { whyPassProvesNoFix } from "../../scenario/index.js";
@@ -20,6 +21,7 @@ import { auditOfFact } from "./audit-fact.js";
 import type { AuditResult } from "./audit-result.js";
 import type { Evidence, NumberedPoint } from "./evidence.js";
 import type { Coverage } from "./property-monitor.js";
+import { RECOVERY_LABEL, Recovery, timelineForRecovery } from "./recovery.js";
 import { WatchedRun } from "./watched-run.js";
 
 /** The verdict on a run, as campaigns collect it. */
@@ -109,7 +111,7 @@ export interface JudgeOptions {
    * `reached` is empty.
    */
   readonly until?: Micros | null;
-  /** Checked in addition to invariants and expectations. */
+  /** Checked in addition to invariants, expectations and the recovery of the cluster. */
   readonly properties?: readonly Property[] | undefined;
   /** The verdict tells where and when programs said this word. */
   readonly tracedWord?: string | undefined;
@@ -151,7 +153,13 @@ export function* judging(
     const running = run.watched ?? run.simulation;
     for (let stop = run.nextStop; stop !== null && running.advance(stop); stop = run.nextStop)
       yield;
-    return run.verdict(hashed);
+    const verdict = run.verdict(hashed);
+    const recovery = run.recoveryAfter(verdict);
+    for (let stop = recovery?.nextStop ?? null; stop !== null; stop = recovery?.nextStop ?? null) {
+      run.simulation.advance(stop);
+      yield;
+    }
+    return withRecovery(verdict, recovery);
   } catch (error) {
     if (error instanceof PropertyMistake) throw error;
     return {
@@ -177,7 +185,11 @@ export class JudgedRun {
     create: typeof createSimulation,
     found: Findings = new Findings(origin, options),
   ) {
-    const { properties = origin.scenario.programs && [] } = options;
+    const { properties = origin.scenario.programs && [], ends = "complete", until } = options;
+    const asksForRecovery =
+      (typeof ends === "string" || ends.includes(RECOVERY_LABEL)) &&
+      (until ?? Infinity) >= origin.scenario.duration;
+    if (asksForRecovery) found.timeline = timelineForRecovery(origin);
     this.watched =
       properties === undefined ? null : new WatchedRun(origin, properties, found, create);
     this.simulation = this.watched?.simulation ?? create(origin, found);
@@ -262,6 +274,24 @@ export class JudgedRun {
       hash: summary?.hash ?? "",
     };
   }
+
+  /** Begins to judge the recovery of a run that has reached its end, and has violated nothing else. Null for any other. */
+  recoveryAfter({ failed }: RunVerdict): Recovery | null {
+    const { simulation } = this;
+    const { timeline } = this.#found;
+    const isWhole = !simulation.isStopped && simulation.at >= simulation.endsAt;
+    return failed || !isWhole || timeline === null ? null : Recovery.of(simulation, timeline);
+  }
+}
+
+/** Adds harm that has lasted to the verdict on a run. */
+export function withRecovery(verdict: RunVerdict, recovery: Recovery | null): RunVerdict {
+  const { result } = recovery ?? {};
+  if (result === undefined || result.kind === "stopped") return verdict;
+  const { tested } = verdict;
+  if (result.kind !== "broken")
+    return { ...verdict, ...(tested && { tested: { ...tested, recoveries: 1 } }) };
+  return { ...verdict, failed: true, first: result.broken, broken: [labelOf(result.broken)] };
 }
 
 function isEnd(ends: RunEnd, broken: string): boolean {
@@ -306,9 +336,11 @@ export function verdictOf(seed: number, first: Broken | null): RunVerdict {
 
 /** Collects what a run finds. */
 class Findings implements RunObserver {
-  readonly skipsHosts: boolean;
+  readonly #needsHosts: boolean;
   readonly skipsDaemonSteps = true;
   readonly programs: ProgramCounter;
+  /** Null unless the recovery of the run is judged. */
+  timeline: Timeline | null = null;
   readonly releases: ReleaseCounter | null;
   hasAgentExpired = false;
   readonly points: NumberedPoint[] = [];
@@ -323,17 +355,15 @@ class Findings implements RunObserver {
   readonly #measured: Measurement[] = [];
   readonly #expected: ReadonlySet<string>;
 
-  constructor(
-    { scenario, seed }: RunOrigin,
-    { ends = "complete", tracedWord, properties }: JudgeOptions,
-  ) {
+  constructor(origin: RunOrigin, { ends = "complete", tracedWord, properties }: JudgeOptions) {
+    const { scenario, seed } = origin;
     const { expect, programs } = scenario;
     const releases = new ReleaseCounter(scenario);
     // Expectations say themselves what must become of a release.
     const isCounted = releases.hasOffers && (expect.length === 0 || Boolean(properties?.length));
     this.releases = isCounted ? releases : null;
     // The start of a program is a fact of its host.
-    this.skipsHosts = programs === undefined && !isCounted;
+    this.#needsHosts = programs !== undefined || isCounted;
     this.programs = new ProgramCounter(seed, tracedWord);
     this.#ends = ends;
     this.#expected = new Set(
@@ -341,8 +371,13 @@ class Findings implements RunObserver {
     );
   }
 
+  get skipsHosts(): boolean {
+    return !this.#needsHosts && this.timeline === null;
+  }
+
   record(record: LogRecord): void {
     this.programs.record(record);
+    this.timeline?.append(record);
     this.releases?.record(record);
     this.hasAgentExpired ||= isAgentExpiry(record);
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);

@@ -23,6 +23,7 @@ import { InputCounter } from "../counts/count-inputs.js";
 import type { TestedProperty } from "../counts/tested.js";
 import { type Broken, brokenIn } from "../properties/broken.js";
 import { evaluate, isOfHistory, type Property, PropertyMistake } from "../properties/property.js";
+import { REFUSES_UNKNOWN_FIELDS } from "../properties/unknown-fields.js";
 import type { RunJudge } from "./run-judge.js";
 import { StoredKeys } from "./stored-keys.js";
 
@@ -106,6 +107,10 @@ export class PropertyMonitor {
   /** The property that is being evaluated. */
   #current: Open | null = null;
   #watchesFields = true;
+  #readsEtcd = false;
+  readonly #onEtcd = (): void => {
+    this.#readsEtcd = true;
+  };
   readonly #onInput: NonNullable<NowOptions["onInput"]> = (kind, name, size) =>
     this.#current?.inputs.note(kind, name, size);
 
@@ -120,7 +125,10 @@ export class PropertyMonitor {
     this.#daemons = daemons;
     this.#judges = judges;
     this.#header = header;
-    this.#claims = new Claims((node) => daemons?.nameOf(node) ?? this.#view.names.ofNode(node));
+    this.#claims = new Claims(
+      (node) => daemons?.nameOf(node) ?? this.#view.names.ofNode(node),
+      REFUSES_UNKNOWN_FIELDS,
+    );
     this.#open = properties.map((property) => ({
       property,
       isOfHistory: isOfHistory(property),
@@ -141,14 +149,15 @@ export class PropertyMonitor {
     return this.#view.latest;
   }
 
-  /** Whether any host has had a leader of etcd or a machine of fleet, a program, or a unit that a property asks for. */
+  /** Whether any host has had a leader of etcd or a machine of fleet, a program, or a unit that a property asks for. If none asks for etcd or a unit, a host that has booted is enough. */
   get started(): boolean {
     if (this.#claims.hasStarted) return true;
     const { elections, hosts } = this.view;
     return (
       elections > 0 ||
       hosts.some((host) => host.registered) ||
-      [...this.units.values()].includes(true)
+      [...this.units.values()].includes(true) ||
+      (!this.#readsEtcd && this.units.size === 0 && hosts.some(({ boots }) => boots > 0))
     );
   }
 
@@ -282,6 +291,8 @@ export class PropertyMonitor {
       }),
       claims: this.#claims,
       onInput: this.#onInput,
+      onEtcd: this.#onEtcd,
+      prototype: REFUSES_UNKNOWN_FIELDS,
       watchesFields: this.#watchesFields,
       onUnit: (unit) => {
         if (!this.units.has(unit)) this.units.set(unit, false);

@@ -1,4 +1,6 @@
 /** A violated property of users' daemons, as a problem and a story. The moments are those of the failed check. */
+
+import { RECOVERY } from "../../../core/kernel/index.js";
 import {
   daemonStepOf,
   faultSentence,
@@ -17,8 +19,10 @@ import {
   type Timeline,
 } from "../timeline/index.js";
 import { daemonMoments } from "../violation/index.js";
+import { storyOfHostProperty } from "./host-property.js";
 import type { Problem, Story, StoryStep } from "./problems/problem.js";
 import { propertyProblems, storyOfProperty, verdictIn } from "./programs/index.js";
+import { scenarioOf } from "./settings.js";
 import { stepOf } from "./step.js";
 
 /** A sentence names so many faults, and counts more. */
@@ -31,6 +35,16 @@ const FAULTS_TOLD_MAX = 12;
 function isOfDaemons(timeline: Timeline): boolean {
   const subjects = subjectsOf(timeline);
   return subjects.has("daemons") && !subjects.has("programs");
+}
+
+/** Whether the violated property of a log is about neither programs nor daemons. */
+export function isOfHosts(timeline: Timeline): boolean {
+  const subjects = subjectsOf(timeline);
+  const hasCode =
+    subjects.has("daemons") ||
+    subjects.has("programs") ||
+    scenarioOf(timeline).programs !== undefined;
+  return !hasCode || verdictIn(timeline.header)?.name === RECOVERY;
 }
 
 /** The violated property of a log. That of daemons begins at the step that broke it, if one did. */
@@ -59,6 +73,7 @@ const withCounts = (phrases: readonly string[]): string[] =>
 
 /** Tells what happened before a violated property, of daemons or of programs. */
 export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): Story {
+  if (isOfHosts(timeline)) return storyOfHostProperty(timeline, problem);
   if (!isOfDaemons(timeline)) return storyOfProperty(timeline, problem);
   const { store } = timeline;
   const { index, from: at } = problem;

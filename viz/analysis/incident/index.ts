@@ -9,7 +9,11 @@
  * ```
  */
 export { chainOf } from "./chain.js";
+export { isOfHosts } from "./daemon-property.js";
 export { daemonSteps } from "./daemons.js";
+export { disturbances } from "./disturbances.js";
+export { lastEvents } from "./host-property.js";
+export { hostsWith, lossesIn, WAIT_MAX } from "./losses.js";
 export { memberChanges } from "./member-changes.js";
 export { NOTABLE } from "./notable.js";
 export { harmOf, isMoment, partsOf } from "./problems/harm.js";
@@ -23,7 +27,7 @@ export {
 export type { Problem, Story, StoryStep } from "./problems/problem.js";
 export { earlierIn, problemsIn } from "./problems/problems.js";
 export { lengthOf } from "./problems/spanned.js";
-export { completedUnits, neverScheduled } from "./problems/units.js";
+export { completedUnits, hostsOfUnit, neverScheduled } from "./problems/units.js";
 export {
   conflictsOf,
   failedReadIn,
@@ -75,3 +79,4 @@ export {
   settingSuspect,
   suspectOf,
 } from "./tested/index.js";
+export { judgementIn, leadOf } from "./verdict.js";

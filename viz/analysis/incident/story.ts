@@ -10,6 +10,7 @@ import {
   textOf,
   textsOf,
   UNNAMED_HOST,
+  verdictLine,
 } from "../../../core/view/index.js";
 import {
   factsBack,
@@ -200,6 +201,9 @@ function withoutProblem(timeline: Timeline): Story {
     return { ...plainStory(sentence, "unknown"), ...rest };
   }
   const [standIn, ...others] = standInsOf(timeline);
+  const { judgement } = timeline;
+  if (standIn === undefined && judgement !== null && judgement.verdict !== "passed")
+    return plainStory(verdictLine(judgement), "unknown");
   if (standIn !== undefined) {
     const text = `The run cannot tell whether anything went wrong, because ${standIn.what}`;
     return {

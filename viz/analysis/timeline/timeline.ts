@@ -1,4 +1,4 @@
-import type { LogHeader, LogRecord, Micros } from "../../../core/kernel/index.js";
+import type { LoggedJudgement, LogHeader, LogRecord, Micros } from "../../../core/kernel/index.js";
 import { raftIdOf } from "../../../core/models/etcd/index.js";
 import type { ClusterView, FoldRecord, HostNames, TraceNote } from "../../../core/view/index.js";
 import {
@@ -32,7 +32,6 @@ import { type IndexedLog, StoredRecords, type TimelineIndex } from "./stored-rec
  * milliseconds at most. Only `RecordStore` grows with the log. `Timeline.stored` keeps most of a log on disk.
  */
 export class Timeline {
-  readonly header: LogHeader;
   readonly store: RecordStore;
   /** The chains of events that led to records. */
   readonly causes: CauseIndex;
@@ -40,6 +39,8 @@ export class Timeline {
   readonly plugins: PluginFacts;
   /** The messages and file calls of the same run, if they are known. With them, a story can name the lines of a program. */
   trace: readonly TraceNote[] = [];
+  #header: LogHeader;
+  #judgement: LoggedJudgement | null = null;
   readonly #history: History;
   readonly #keyframes: Keyframes;
   #reader: Draft;
@@ -49,7 +50,7 @@ export class Timeline {
 
   /** @param stored - the first records of the log, if they are stored outside memory */
   constructor(header: LogHeader, stored: StoredRecords | null = null) {
-    this.header = header;
+    this.#header = header;
     this.plugins = new PluginFacts(header);
     this.store = new RecordStore(stored);
     this.causes = new CauseIndex(this.store);
@@ -59,6 +60,9 @@ export class Timeline {
     this.#reader = new Draft(initial, this.names);
     this.#read = initial;
     this.#readBefore = initial;
+    const last = this.length - 1;
+    if (last >= 0 && this.store.type(last) === "end")
+      this.conclude(this.store.stored(last)?.judgement);
   }
 
   /** Creates the timeline of a whole log. */
@@ -82,6 +86,36 @@ export class Timeline {
     const index = this.store.append(record);
     this.#history.append(index, record);
     if (this.#keyframes.isDue(index)) this.#keyframes.add(this.latest);
+    this.conclude(record.judgement);
+  }
+
+  /** Takes the judgement of the run, which its end record has. From now on the header names the violated property. */
+  conclude(judgement: LoggedJudgement | undefined): void {
+    if (judgement === undefined) return;
+    this.#judgement = judgement;
+    const { violated } = judgement;
+    const header = this.#header;
+    if (violated) this.#header = { ...header, origin: { violated, ...header.origin } };
+  }
+
+  get header(): LogHeader {
+    return this.#header;
+  }
+
+  /** The answer of the command or test that wrote the log. Null if it has judged nothing, or the log is not read to its end. */
+  get judgement(): LoggedJudgement | null {
+    return this.#judgement;
+  }
+
+  /** A copy in memory to which later records can be added. */
+  withoutEnd(): Timeline {
+    const copy = new Timeline(this.header);
+    for (let index = 0; index < this.length; index++) {
+      const record = this.#record(index);
+      const cause = this.store.cause(index);
+      if (record.type !== "end") copy.append({ ...record, cause });
+    }
+    return copy;
   }
 
   /** Names of hosts. */

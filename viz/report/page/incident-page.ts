@@ -9,11 +9,13 @@ import {
 import {
   type CauseTests,
   claimText,
+  leadOf,
   linesBesideSteps,
   lineText,
   remarksOf,
   type Story,
   type StoryStep,
+  storyOf,
 } from "../../analysis/incident/index.js";
 import { simplified } from "../../analysis/lanes/index.js";
 import type { Timeline } from "../../analysis/timeline/index.js";
@@ -119,7 +121,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   ];
   return page({
     title: titleOf(report),
-    lead: lead(stories[0], report, incident),
+    lead: lead(timeline, stories[0] ?? storyOf(timeline), report, incident),
     sections,
     style: INCIDENT_STYLE,
     ...(script === null ? {} : { script }),
@@ -200,7 +202,7 @@ function button(what: string, text: string, title: string): Html {
 }
 
 /** The answer: the sentence of the worst problem, and what the log is. */
-function lead(story: Story | undefined, report: Report, { start }: Incident): Html {
+function lead(timeline: Timeline, story: Story, report: Report, { start }: Incident): Html {
   const seed = report.seed === null ? [] : [`seed ${report.seed}`];
   const length = formatDuration(report.duration);
   const time =
@@ -211,14 +213,15 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
     (report.service?.hosts.flatMap(({ names }) => names) ?? report.hosts).length,
     "host",
   );
-  const isFine = (story?.rootCause.kind ?? "none") === "none";
-  const sentence = `${story?.sentence ?? "Nothing went wrong"}.`;
+  const isFine = story.rootCause.kind === "none";
   return [
     report.cutShort === undefined ? "" : tag("p", {}, tag("strong", {}, plain(report.cutShort))),
-    tag(
-      "p",
-      { class: `sentence${sentence.length > 170 ? " long" : ""}${isFine ? " fine" : ""}` },
-      plain(sentence),
+    ...leadOf(timeline, story).map((sentence) =>
+      tag(
+        "p",
+        { class: `sentence${sentence.length >= 170 ? " long" : ""}${isFine ? " fine" : ""}` },
+        plain(`${sentence}.`),
+      ),
     ),
     tag("p", { class: "faint" }, plain([...seed, hosts, time].join(" · "))),
     ...(report.service?.notKnown ?? []).map((gap) =>

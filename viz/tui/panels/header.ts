@@ -1,3 +1,4 @@
+import { VERDICT_WORDS, type Verdict } from "../../../core/kernel/index.js";
 import { widthOf } from "../../../core/text/words/index.js";
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
 import { isImported } from "../../analysis/incident/index.js";
@@ -159,6 +160,9 @@ export function clusterState(scene: Scene): Item[] {
   const add = (name: string, value: string, style: Style = "plain"): void => {
     items.push({ name, value: printable(value), style });
   };
+  const { judgement } = timeline;
+  if (judgement !== null)
+    add("verdict", VERDICT_WORDS[judgement.verdict], VERDICT_STYLES[judgement.verdict]);
   if (unknown > 0)
     add(
       "hosts",
@@ -182,7 +186,8 @@ export function clusterState(scene: Scene): Item[] {
     const count = view.violations === total ? String(total) : `${view.violations} of ${total}`;
     add("violations", count, view.violations > 0 ? "bad" : "plain");
   }
-  if (view.end?.verdict) add("verdict", view.end.verdict, verdictStyle(view.end.verdict));
+  if (view.end?.verdict && judgement === null)
+    add("verdict", view.end.verdict, verdictStyle(view.end.verdict));
   if (units.length > 0)
     add("engine", view.engine?.machine ?? "none", view.engine ? "plain" : "warn");
   const lock = lockState(scene);
@@ -228,7 +233,13 @@ function membersStyle({ alive, voters, hasQuorum }: Membership): Style {
   return alive === voters ? "good" : "warn";
 }
 
-export function verdictStyle(verdict: string): Style {
+const VERDICT_STYLES: Readonly<Record<Verdict, Style>> = {
+  passed: "good",
+  failed: "bad",
+  unknown: "warn",
+};
+
+function verdictStyle(verdict: string): Style {
   return verdict === "held" ? "good" : verdict === "violated" ? "bad" : "warn";
 }
 

@@ -69,6 +69,8 @@ export interface Problem {
   readonly parts?: readonly Span[];
   /** No other copy did the work of its units. */
   readonly isTotal?: true;
+  /** Its units were active, but did not work. */
+  readonly isHang?: true;
   /** Tells it from other problems with the same kind and names, also in another run. */
   readonly what?: string;
   /** What was wrong, as a main clause: `etcd had no quorum for 20.0 s`. */

@@ -1,5 +1,5 @@
 import { SEVERAL_COPIES } from "../../../../core/checks/cluster/index.js";
-import { SECOND } from "../../../../core/kernel/index.js";
+import { RECOVERY, SECOND } from "../../../../core/kernel/index.js";
 import { activeUnitIn, isDaemonLog, printable } from "../../../../core/view/index.js";
 import {
   cached,
@@ -13,7 +13,7 @@ import {
 } from "../../timeline/index.js";
 import { violationAt } from "../../violation/index.js";
 import { violatedProperties } from "../daemon-property.js";
-import { hasSurvived } from "../programs/index.js";
+import { hasSurvived, verdictIn } from "../programs/index.js";
 import { changeProblems } from "../real/changes.js";
 import { memberProblems } from "../real/etcd/index.js";
 import { recentReboots } from "../real/host-boots.js";
@@ -131,9 +131,12 @@ const ranked = cached((timeline) => {
   const measures = isToldByVerdict(timeline)
     ? MEASURES.filter((each) => !OF_FAULTS.includes(each))
     : MEASURES;
-  const measured = measures
-    .flatMap((measure) => measure(timeline))
-    .filter((problem) => !followsDoubtedLoop(timeline, problem));
+  const measured = withoutEcho(
+    timeline,
+    measures
+      .flatMap((measure) => measure(timeline))
+      .filter((problem) => !followsDoubtedLoop(timeline, problem)),
+  );
   const byHarm = [
     ...measured,
     ...changeProblems(timeline, measured),
@@ -147,6 +150,15 @@ const ranked = cached((timeline) => {
     ? withChange(timeline, inOrderOfCourses(timeline, byHarm))
     : withOldLast(timeline, byHarm);
 });
+
+/** A cluster that does not recover has a problem that says more than this verdict, unless its log ends before that shows. */
+function withoutEcho(timeline: Timeline, problems: readonly Problem[]): readonly Problem[] {
+  const verdict = verdictIn(timeline.header);
+  if (verdict?.name !== RECOVERY) return problems;
+  const others = problems.filter(({ kind }) => kind !== "property");
+  const isShown = others.some(({ index }) => verdict.claims?.includes(timeline.store.seq(index)));
+  return isShown ? others : problems;
+}
 
 function unitsOfHosts(timeline: Timeline): Problem[] {
   const problems = hostUnitProblems(timeline);

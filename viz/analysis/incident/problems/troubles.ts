@@ -49,7 +49,7 @@ export function hangProblems(timeline: Timeline): Problem[] {
   return joined(timeline, cases, "unit", (unit, hosts) => [
     isEtcdUnit(unit) ? "member" : "unit",
     `${unit} was active on ${hosts}, but did not work`,
-  ]);
+  ]).map((problem) => ({ ...problem, isHang: true }));
 }
 
 /** Hosts that had lost a part of their network's setup. */

@@ -1,7 +1,8 @@
-import { MINUTE } from "../../core/kernel/index.js";
-import { formatDuration } from "../../core/view/index.js";
-import { lengthOf, type Problem } from "../analysis/incident/index.js";
-import { facts, type LoggedFact, type Timeline } from "../analysis/timeline/index.js";
+import { MINUTE } from "../../../../core/kernel/index.js";
+import { formatDuration } from "../../../../core/view/index.js";
+import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import type { Problem } from "./problem.js";
+import { lengthOf } from "./spanned.js";
 
 /** A run may end by chance while a budget waits for a host that reboots. */
 const BLOCKED_MAX = 5 * MINUTE;

@@ -39,7 +39,7 @@ describe.concurrent("orrery plan rollout", () => {
     const { code, err, out } = await plan("--policy", careful);
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(
-      /^Passed: the rollout ends; etcd keeps its quorum\n30 hosts to 4152\.0\.0 \(careful\), 10 simulated runs\n {2}done +half .* all .* window/,
+      /^Passed: the rollout ends; etcd keeps its quorum; each group keeps a host\n30 hosts to 4152\.0\.0 \(careful\), 10 simulated runs\n {2}done +half .* all .* window/,
     );
     expect(out).toMatch(/drains +the inventory has no pods/);
   });

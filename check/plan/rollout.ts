@@ -3,10 +3,12 @@ import type { LimitResult, RolloutForecast } from "../../core/operate/plan/index
 import { namesText, plural } from "../../core/view/index.js";
 import { isSureHang } from "../../sim/plan/index.js";
 import {
+  groupsDownClause,
   hangClause,
   limitText,
   NO_MEMBERS,
   quorumClause,
+  replicasDownClause,
   shortfallClause,
 } from "../../viz/plan/index.js";
 import { CLAIMS, property } from "./property.js";
@@ -16,6 +18,7 @@ Properties, besides the limits:
   ends          no drain hangs in any run
   all-hosts     every host gets the release
   quorum        etcd keeps its quorum in every run, if the inventory names members
+  in-service    no group of hosts, and no workload with several replicas, is down as a whole
   unplaced      each evicted pod has a place once the hosts are back
   stays-down    no workload stays down once the hosts are back`;
 
@@ -48,9 +51,23 @@ export function rolloutProperties(
   }
   return [
     ...properties,
+    ...serviceProperties(forecast),
     ...podProperties(forecast, doubt),
     ...limits.map((result) => limitProperty(forecast, result)),
   ];
+}
+
+/** As for the driver, one host or one replica is no group. A limit of `outages` takes the place of the rule for workloads. */
+function serviceProperties({
+  groupsDown,
+  interrupted = [],
+  limits,
+}: RolloutForecast): JudgedProperty[] {
+  const hasLimit = limits.some(({ limit }) => limit.kind === "outages");
+  const workloads = hasLimit ? [] : interrupted.filter(({ replicas }) => replicas > 1);
+  const harm = groupsDown?.length ? groupsDownClause(groupsDown) : replicasDownClause(workloads);
+  if (groupsDown === undefined && harm === undefined) return [];
+  return [property("in-service", { harm, claim: "each group keeps a host" })];
 }
 
 /** Only a controller that drains shows what happens to pods. What heals when a host is back is no harm. */

@@ -41,6 +41,8 @@ export interface Digest {
   /** Hosts that are away at the same time, in all and by the number of the zone. */
   readonly away: number;
   readonly awayInZones: readonly number[];
+  /** The names of the protected groups of which no host was in service for some time. */
+  readonly groupsDown: readonly string[];
   /** Members that could fail in addition at the worst moment, and how long it is none or less. */
   readonly margin: number;
   readonly marginZero: Micros;
@@ -99,12 +101,31 @@ export function digestOf(
       const before = dead.filter((host) => host.zone === zone).length;
       return before + mostAway(of(future.down), of(future.back));
     }),
+    groupsDown: (plan.protectedGroups ?? [])
+      .filter(({ hosts }) => isWhollyDown(plan, hosts, future))
+      .map(({ name }) => name),
     ...quorumOf(plan, future, seed, questions.failures),
     waited: future.waited,
     granted: percentilesOf(granted),
     installed: percentilesOf(installed),
     running: percentilesOf(up),
   };
+}
+
+/** Whether the last living host of a group goes down before the first one is back. */
+function isWhollyDown(
+  plan: RolloutPlan,
+  hosts: readonly number[],
+  { down, back }: SampledRollout,
+): boolean {
+  let lastDown = Number.NEGATIVE_INFINITY;
+  let firstBack = Number.POSITIVE_INFINITY;
+  for (const host of hosts) {
+    if (plan.hosts[host]?.isDown) continue;
+    lastDown = Math.max(lastDown, down[host] as number);
+    firstBack = Math.min(firstBack, back[host] as number);
+  }
+  return Number.isFinite(lastDown) && lastDown < firstBack;
 }
 
 /** Returns how many sorted times are at most `limit`. */

@@ -1,4 +1,5 @@
 import { DAY, type Micros } from "../../core/kernel/index.js";
+import { readyPodsOf } from "../../core/models/kubernetes/index.js";
 import {
   type Curve,
   type Example,
@@ -74,12 +75,22 @@ export function forecastOf(
   const troubles = troublesOf(digests);
   const skipped = plan.hosts.flatMap(({ hasOtherOs, name }) => (hasOtherOs ? name : []));
   const ends = digests.flatMap(({ aftermath }) => aftermath ?? []);
+  const { protectedGroups = [] } = plan;
   const mayFail = plan.fails !== undefined;
   return {
     format: 1,
     hangs: troubles.filter(({ kind }) => kind === "hang"),
     troubles: troubles.filter(({ kind }) => kind !== "hang"),
-    interrupted: interruptedIn(digests),
+    interrupted: interruptedIn(plan, digests),
+    ...(protectedGroups.length > 0 && {
+      groupsDown: protectedGroups
+        .map(({ name }) => ({
+          group: name,
+          ppm: sharePpm(({ groupsDown }) => groupsDown.includes(name)),
+        }))
+        .filter(({ ppm }) => ppm > 0)
+        .sort((a, b) => b.ppm - a.ppm),
+    }),
     ...(ends.length > 0 && {
       aftermath: {
         unplaced: [...new Set(ends.flatMap(({ unplaced }) => unplaced))],
@@ -162,14 +173,19 @@ function troublesOf(digests: readonly Digest[]): Trouble[] {
     }));
 }
 
-function interruptedIn(digests: readonly Digest[]): NonNullable<Forecast["interrupted"]> {
+function interruptedIn(
+  { drains }: RolloutPlan,
+  digests: readonly Digest[],
+): NonNullable<Forecast["interrupted"]> {
   const futures = new Map<string, number>();
   for (const { interrupted = [] } of digests) {
     for (const workload of interrupted) futures.set(workload, (futures.get(workload) ?? 0) + 1);
   }
+  const ready = drains?.snapshot && futures.size > 0 ? readyPodsOf(drains.snapshot) : null;
   return [...futures]
     .map(([workload, count]) => ({
       workload,
+      replicas: ready?.get(workload) ?? 0,
       ppm: Math.round((count * 1_000_000) / digests.length),
     }))
     .sort((a, b) => b.ppm - a.ppm);

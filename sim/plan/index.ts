@@ -12,7 +12,7 @@ export { digestsOf, HORIZON } from "./forecast.js";
 export { forecastRollout, usualFutures } from "./forecast-rollout.js";
 export type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 export { isInPool, settingsOf as controllerOfPolicy } from "./plan-drains.js";
-export { planRollout, TIME_MAX } from "./plan-rollout.js";
+export { groupedHosts, planRollout, TIME_MAX } from "./plan-rollout.js";
 export { PlanRunner } from "./plan-runner.js";
 export type { RolloutRequest } from "./request.js";
 export type { RolloutPlan } from "./rollout-plan.js";

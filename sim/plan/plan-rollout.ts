@@ -6,7 +6,7 @@ import {
 } from "../../core/models/kubernetes/index.js";
 import { UTC_TABLE, type ZoneTable } from "../../core/models/update/index.js";
 import type { Inventory } from "../../core/operate/capacity/index.js";
-import { type PolicyTimes, servicePolicy, zoneTable } from "../scenario/index.js";
+import { type PolicyTimes, protectedGroups, servicePolicy, zoneTable } from "../scenario/index.js";
 import { cautionsOf } from "./cautions.js";
 import { downtimesOf } from "./downtime.js";
 import { HORIZON } from "./forecast.js";
@@ -89,6 +89,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
     horizon: HORIZON,
     ...(drains && { drains }),
     ...(policy.driver && { driver: policy.driver }),
+    protectedGroups: groupsToKeep(request, drains),
     ...(policy.fails && { fails: policy.fails }),
   };
   return {
@@ -102,6 +103,29 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
     ...(policy.impliedDriver && { impliedDriver: policy.impliedDriver }),
   };
 }
+
+/** The driver's own rule. The nodes of pods serve nobody themselves, and hosts stay in service if they are replaced or only restart a process. */
+function groupsToKeep(
+  { inventory, policy, restarts }: RolloutRequest,
+  drains: PlannedDrains | null,
+): NonNullable<RolloutPlan["protectedGroups"]> {
+  if (restarts !== undefined || drains?.replaces || inventory.kubernetes !== undefined) return [];
+  const numbers = new Map(inventory.hosts.map(({ name }, number) => [name, number]));
+  const groups = policy.driver
+    ? (policy.driver.groups ?? []).map(({ name, machines }) => [name, machines] as const)
+    : [...protectedGroups(groupedHosts(inventory))];
+  return groups.map(([name, hosts]) => ({
+    name,
+    hosts: hosts.flatMap((host) => numbers.get(host) ?? []),
+  }));
+}
+
+/** The hosts of an inventory, each with all its groups. */
+export const groupedHosts = ({ hosts }: Inventory): { name: string; groups: readonly string[] }[] =>
+  hosts.map(({ name, group, groups = [] }) => ({
+    name,
+    groups: group === "" ? groups : [group, ...groups],
+  }));
 
 /** Null if no controller reboots the hosts, or if it only has to count them. */
 function drainsOf(request: RolloutRequest, zone: ZoneTable): PlannedDrains | null {

@@ -36,6 +36,11 @@ export interface RolloutPlan {
   readonly drains?: PlannedDrains;
   /** `orrery rollout` begins the update of each host. It takes the place of the update service. */
   readonly driver?: DriverPolicy;
+  /** The groups of hosts that must not be down as a whole, with the numbers of their hosts. */
+  readonly protectedGroups?: readonly {
+    readonly name: string;
+    readonly hosts: readonly number[];
+  }[];
   /** Shares of the updates after which a host is back with its old version, or not at all. */
   readonly fails?: { readonly rollbackPpm: number; readonly noBootPpm: number };
   /** The hosts as a running service knows them. Its policy then applies to every family. */

@@ -10,5 +10,11 @@ export { lostVolumesText } from "./loss-text.js";
 export { capacityPage, drainPage, rolloutPage } from "./page/index.js";
 export { mayNodesHelp } from "./remedy-text.js";
 export { limitText, NO_MEMBERS, rolloutText } from "./rollout-text.js";
-export { hangClause, quorumClause, shortfallClause } from "./verdict-text.js";
+export {
+  groupsDownClause,
+  hangClause,
+  quorumClause,
+  replicasDownClause,
+  shortfallClause,
+} from "./verdict-text.js";
 export type { Verification, VerifiedDrain } from "./verification-text.js";

@@ -10,6 +10,7 @@ import {
   counted,
   misfitsText,
   namesText,
+  plural,
   printable,
 } from "../../core/view/index.js";
 
@@ -55,6 +56,24 @@ export function quorumClause({ down, lostPpm }: Quorum, { away }: RolloutForecas
   else if (away.most.high > 1)
     why = ", and several hosts are down at once. Limit them with reboot.max_reboots in a policy";
   return `etcd loses its quorum in ${percent(lostPpm)} of the runs${why}`;
+}
+
+/** Says which groups have no host in service, and how often. @param groups - the most likely first */
+export function groupsDownClause(groups: NonNullable<RolloutForecast["groupsDown"]>): string {
+  const names = namesText(groups.map(({ group }) => group));
+  const most = `${groups.length > 1 ? "up to " : ""}${percent(groups[0]?.ppm ?? 0)}`;
+  return `all hosts of the ${plural(groups.length, "group", "groups")} ${names} are down at once in ${most} of the runs. Limit them with reboot.max_reboots in a policy`;
+}
+
+/** The same for workloads; undefined if there are none. */
+export function replicasDownClause(
+  workloads: NonNullable<RolloutForecast["interrupted"]>,
+): string | undefined {
+  const [first] = workloads;
+  if (first === undefined) return undefined;
+  const names = namesText(workloads.map(({ workload }) => workload));
+  const most = `${workloads.length > 1 ? "up to " : ""}${percent(first.ppm)}`;
+  return `all replicas of ${names} are down at once in ${most} of the runs. A disruption budget prevents that`;
 }
 
 /** The names of troubles in reports, in their order. */

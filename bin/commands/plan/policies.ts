@@ -10,7 +10,7 @@ import {
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { CONTROLLER_NAMES } from "../../../core/models/drain-controller/index.js";
 import { UTC_TABLE, type ZoneTable } from "../../../core/models/update/index.js";
-import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
+import { groupedHosts, HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
 import {
   errorIn,
   type PlanSetting,
@@ -72,10 +72,7 @@ export function openPolicies(
     ...asked,
     isInventory: true,
     wasDriven: inventory.recorded?.wasDriven === true && controllers.length === 0,
-    hosts: inventory.hosts.map(({ name, group, groups = [] }) => ({
-      name,
-      groups: group === "" ? groups : [group, ...groups],
-    })),
+    hosts: groupedHosts(inventory),
     drains: (inventory.kubernetes?.pods.length ?? 0) > 0,
   };
   const onSystem = (named: NamedPolicy) =>

@@ -129,4 +129,4 @@ export {
   misfitText,
   namesText,
 } from "./words.js";
-export { workloadName } from "./workloads.js";
+export { readyPodsOf, workloadName } from "./workloads.js";

@@ -49,3 +49,15 @@ export function workloadsOf({ owners, pods }: Snapshot): Workload[] {
     return workload;
   });
 }
+
+/** The number of ready pods of each workload, by its name. */
+export function readyPodsOf(snapshot: Snapshot): ReadonlyMap<string, number> {
+  const workloads = workloadsOf(snapshot);
+  const counts = new Map<string, number>();
+  for (const { owner, isReady, isTerminating } of snapshot.pods) {
+    const name = workloads[owner ?? -1]?.name;
+    if (name !== undefined && isReady && !isTerminating)
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  return counts;
+}

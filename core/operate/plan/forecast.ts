@@ -50,6 +50,15 @@ export interface RolloutForecast {
   readonly interrupted?: readonly {
     /** The name of the workload. */
     readonly workload: string;
+    /** Its ready pods before the rollout. */
+    readonly replicas: number;
+    /** The share of the futures, in ppm. */
+    readonly ppm: number;
+  }[];
+  /** Groups of the inventory whose hosts are all down at once, with the share of such futures; the most likely first. Absent for nodes of pods. */
+  readonly groupsDown?: readonly {
+    /** The name of the group. The hosts that share none with another host form the group `ungrouped`. */
+    readonly group: string;
     /** The share of the futures, in ppm. */
     readonly ppm: number;
   }[];

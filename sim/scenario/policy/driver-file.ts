@@ -103,7 +103,7 @@ export function driverRulesOf(document: PolicyDocument, setting: Setting): Drive
 }
 
 /** The hosts that share no group with another host form one, so that they have a minimum and a canary too. */
-function withUngrouped({ hosts }: Setting): Setting["hosts"] {
+function withUngrouped(hosts: Setting["hosts"]): Setting["hosts"] {
   const shared = inventoryGroups(hosts);
   return hosts.map((host) =>
     host.groups.some((group) => shared.has(group))
@@ -112,9 +112,13 @@ function withUngrouped({ hosts }: Setting): Setting["hosts"] {
   );
 }
 
+/** The groups of an inventory that the driver keeps in service by default, each with its hosts. */
+export const protectedGroups = (hosts: Setting["hosts"]): Map<string, string[]> =>
+  inventoryGroups(withUngrouped(hosts));
+
 function driverPolicyOf(document: PolicyDocument, setting: Setting): DriverPolicy {
   const { isInventory, limit, start } = setting;
-  const hosts = isInventory ? withUngrouped(setting) : setting.hosts;
+  const hosts = isInventory ? withUngrouped(setting.hosts) : setting.hosts;
   const { source, written } = document;
   // The pace has a period and a time zone too.
   const { period: _, timezone, ...reboot } = written.reboot;

@@ -47,13 +47,20 @@ function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["
   if (losses.some(({ to }) => to === null))
     return timeline.judgement?.recoveredWithin === undefined ? "unhealthy" : "recovering";
   if (standInsOf(timeline).length > 0 || isDaemonLog(timeline.header)) return "unknown";
-  if (!isImported(timeline)) return losses.length === 0 ? "healthy" : "recovered";
-  if (losses.length === 0)
-    return storyOf(timeline).rootCause.kind === "none" ? "healthy" : "unknown";
+  if (losses.length === 0) return isAllClear(timeline) ? "healthy" : "unknown";
+  if (!isImported(timeline)) return "recovered";
   // The end of an error in a real log is only its last line.
   const isError = ({ kind, index }: Problem) =>
     kind === "error" || timeline.store.kind(index) === "log.complaint";
   return losses.some(isError) || unreadLogs(timeline).length > 0 ? "unknown" : "recovered";
+}
+
+/** A recording may be blind, or have gaps. A run shows all that its hosts do. */
+function isAllClear(timeline: Timeline): boolean {
+  if (timeline.header.kind === "run") return true;
+  return (
+    (isImported(timeline) ? storyOf(timeline) : storyOf(timeline, null)).rootCause.kind === "none"
+  );
 }
 
 function lossesOf(timeline: Timeline, problem: Problem): ReportLoss[] {

@@ -40,6 +40,7 @@ import {
   updateProblems,
 } from "./hosts.js";
 import { leaseProblems } from "./leases.js";
+import { observerProblems } from "./observer.js";
 import { requestOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { followsDoubtedLoop, rebootLoopProblems } from "./reboot-loops.js";
@@ -82,6 +83,7 @@ const MEASURES: readonly Measure[] = [
   failedSteps,
   requests,
   clientProblems,
+  observerProblems,
   leaseProblems,
   dependencyProblems,
   ofRuns(unitProblems),

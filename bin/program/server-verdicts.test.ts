@@ -70,5 +70,6 @@ test.each([
     "Could not tell (runs)",
     expect.stringMatching(answer),
   ]);
-  expect((await warmOrrery("explain", at("run.orlog"))).out).toMatch(answer);
+  const explained = (await warmOrrery("explain", at("run.orlog"))).out;
+  expect(explained.split(`${head}: `)).toEqual(["", expect.stringMatching(answer)]);
 });

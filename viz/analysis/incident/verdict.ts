@@ -18,7 +18,8 @@ export function leadOf(
 ): readonly string[] {
   const { judgement } = timeline;
   if (judgement === null) return [sentence];
-  if (problem === null && judgement.verdict !== "passed") return [verdictLine(judgement)];
+  const line = verdictLine(judgement).replace(/\.$/, "");
+  if (problem === null && judgement.verdict !== "passed") return [line];
   const isOfRecovery = judgement.properties.some(
     ({ name, state }) => name === RECOVERY && state === "broken",
   );
@@ -26,7 +27,7 @@ export function leadOf(
     problem?.kind === "property" ||
     problem?.kind === "invariant" ||
     (isOfRecovery && problem?.to === null);
-  return judgement.verdict === "failed" && isReason
+  return judgement.verdict !== "passed" && isReason
     ? [`${verdictHead(judgement)}: ${sentence}`]
-    : [verdictLine(judgement), sentence];
+    : [line, sentence];
 }

@@ -1,6 +1,7 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { AuditResult, IdleServer, Lack, Room } from "../../sim/runs/index.js";
 import { dependenciesOf } from "../../sim/scenario/index.js";
+import { problemOfCalmWrites } from "./calm-writes.js";
 import { type Client, hostOf } from "./client.js";
 import { Contacts } from "./contacts.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -77,7 +78,8 @@ export class FirstRun {
       if (problem !== null && client.now < this.#deadline && !needsHelp(client, lives)) continue;
       const contacts = new Contacts(client);
       const found = problem ?? (await this.#problemOfRequests());
-      if (found === null) return this.#ready(await this.#idleServers(contacts));
+      if (found === null)
+        return this.#unlessUnsteady(this.#ready(await this.#idleServers(contacts)));
       const exchanges = [...this.#writes.values(), ...this.#reads.values()];
       const cause = exchanges.some(isRateLimit)
         ? "the client hits a rate limit; raise it for the check"
@@ -88,6 +90,18 @@ export class FirstRun {
       const sentence = `Even without faults, ${cause}.`;
       return unfit(lives, sentence, this.#evidence(), hasReplied, this.#lackIn(exchanges));
     }
+  }
+
+  /** The survey comes first, so that these writes do not change it. */
+  async #unlessUnsteady(ready: AuditResult): Promise<AuditResult> {
+    const { client, lives } = this;
+    const [write] = this.#confirmed;
+    const hasRoom = this.#room === undefined && client.workload.maxWrites === undefined;
+    const problem =
+      write && hasRoom ? await problemOfCalmWrites(client, lives, write.server) : null;
+    if (problem === null) return ready;
+    const evidence = problem.failed.slice(0, 1).map((reply) => client.describe(reply));
+    return unfit(lives, `Even without faults, ${problem.cause}.`, evidence, true);
   }
 
   #lackIn(exchanges: readonly Exchange[]): Lack | undefined {

@@ -191,6 +191,15 @@ export class Lives {
     return this.#lives.get(host)?.isRunning === true;
   }
 
+  /** How the process with this start has failed; null if it runs, has completed, or may crash. */
+  crashSince(host: string, startedAt: Micros | undefined): string | null {
+    const { allowUntested = [] } = this.#scenario;
+    const life = this.#lives.get(host);
+    if (life === undefined || (life.isRunning && life.startedAt === startedAt)) return null;
+    const mayCrash = allowUntested.includes(host) || allowUntested.includes(life.module);
+    return mayCrash || life.failures === 0 ? null : life.ending;
+  }
+
   /** Whether its last process has completed, and none has followed. */
   isDone(host: string): boolean {
     const life = this.#lives.get(host);

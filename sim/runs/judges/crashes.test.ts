@@ -230,3 +230,19 @@ test.each([
   ]);
   expect(judge.brokenAt(0) !== null).toBe(isCrash);
 });
+
+test("a mistake that V8 raises fails a run, unless a fault has met its process", () => {
+  const ended = (error: string): Fact => ["program.ended", { error }];
+  const mistake = ended("TypeError: Cannot read properties of undefined (reading 'id')");
+  const fault: Fact[] = [
+    ["fault.begin", { id: 1 }],
+    ["fault.end", { id: 1 }],
+  ];
+  const served: Fact = ["program.confirmed", { server: "app-1", unit: "client" }];
+  expect(detailAfter([mistake])).toMatch(/no fault had struck it: TypeError/);
+  expect(detailAfter([ended("TypeError: fetch failed")])).toBeUndefined();
+  expect(detailAfter([...fault, served, mistake])).toBeUndefined();
+  // A start may stumble over what the fault has left, but a process that has served is past that.
+  expect(detailAfter([...fault, START, mistake])).toBeUndefined();
+  expect(detailAfter([...fault, START, served, mistake])).toMatch(/TypeError/);
+});

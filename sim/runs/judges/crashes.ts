@@ -17,6 +17,12 @@ const CAUSE_AGE_MAX: Micros = 2 * SECOND;
 const LINE_MAX = 300;
 /** The signals of `abort` and of `__builtin_trap`. */
 const DELIBERATE: readonly string[] = ["SIGABRT", "SIGILL"];
+const DISTURBING: readonly string[] = [
+  "fault.begin",
+  "host.down",
+  "program.signalled",
+  "program.struck",
+];
 const DISK_FAULTS: readonly string[] = ["disk-error", "disk-full"];
 /** The exit status of Go's runtime. */
 const GO_EXIT = 2;
@@ -24,11 +30,19 @@ const SANITIZER_EXIT = 1;
 /** Python's exit status after an uncaught exception. */
 const PYTHON_EXIT = 1;
 
+/** What V8 throws for a mistake in the code. Libraries throw a `TypeError` too, as `fetch` does for a failed connection. */
+const OF_ENGINE =
+  /^(?:ReferenceError: |TypeError: (?:Cannot (?:read|set|destructure|convert|use) |Assignment to constant|.* is not (?:a function|a constructor|iterable))|RangeError: Maximum call stack)/;
+
 /** The latest start of a unit, with all its processes. */
 interface Life {
   readonly module: string;
   /** Whether a fault has let one of its calls fail. */
   hasGotError: boolean;
+  /** Whether no fault has lasted at any time of it. */
+  isCalm: boolean;
+  /** Whether it has confirmed a write of the built-in client. */
+  hasServed: boolean;
   lastLine: string;
   readonly assertions: AssertionErrors;
   cause: { readonly text: string; readonly at: Micros; readonly isCorruption?: true } | null;
@@ -38,7 +52,7 @@ interface Crash {
   readonly record: LogRecord;
   readonly how: string;
   readonly life: Life;
-  /** Present if it is a failed assertion of Node or Python. */
+  /** Present if it is a failed assertion of Node or Python, or an error of the engine. */
   readonly assertion?: string | undefined;
 }
 
@@ -53,12 +67,22 @@ export class Crashes implements RunJudge {
   readonly #excuses = new Excuses();
   #first: Crash | null = null;
 
-  /** @param allowed - the programs, hosts and executables that may crash */
-  constructor(private readonly allowed: readonly string[]) {}
+  #activeFaults = 0;
+  #hasMetFault = false;
+
+  /**
+   * @param allowed - the programs, hosts and executables that may crash
+   * @param isProvoked - whether the client guesses requests or strikes them, so that the log does not show all faults
+   */
+  constructor(
+    private readonly allowed: readonly string[],
+    private readonly isProvoked = false,
+  ) {}
 
   record(record: LogRecord): void {
     const { kind, host, at, data } = record;
     if (kind === "fault.begin" || kind === "fault.end") this.#noteFault(record);
+    if (DISTURBING.includes(kind)) this.#disturb();
     if (!kind.startsWith("program.")) return;
     this.#excuses.record(record);
     const fields = fieldsOf(data);
@@ -66,8 +90,12 @@ export class Crashes implements RunJudge {
     if (kind === "program.started") {
       const [module, hasGotError] = [textOf(fields, "module"), this.#failingHosts.has(host)];
       const assertions = new AssertionErrors();
-      this.#lives.set(key, { module, hasGotError, lastLine: "", assertions, cause: null });
+      const calm = { isCalm: this.#activeFaults === 0 && !this.isProvoked, hasServed: false };
+      this.#lives.set(key, { module, hasGotError, ...calm, lastLine: "", assertions, cause: null });
     }
+    if (kind === "program.confirmed")
+      for (const [name, each] of this.#lives)
+        each.hasServed ||= name.startsWith(`${fields.server} `);
     const life = this.#lives.get(key);
     if (life === undefined) return;
     if (kind === "program.file-failed") this.#failingHosts.add(host);
@@ -79,6 +107,10 @@ export class Crashes implements RunJudge {
     // As with `abort`, a program may assert that a call has succeeded, and rely on its restart.
     if (assertion !== null && !life.hasGotError)
       this.#blame(record, life, "failed an assertion", assertion);
+    const error = kind === "program.ended" ? textOf(fields, "error") : "";
+    // A start may fail on what an earlier fault has left, and is judged by whether a later one succeeds.
+    if (OF_ENGINE.test(error) && life.isCalm && (life.hasServed || !this.#hasMetFault))
+      this.#blame(record, life, "had an uncaught error, although no fault had struck it", error);
     // A native Go program handles its own faults, and exits.
     if (kind === "program.ended" && fields.code === GO_EXIT && GO_FATAL.test(causeAt(life, at)))
       this.#blame(record, life, `exited with ${GO_EXIT}`);
@@ -90,7 +122,13 @@ export class Crashes implements RunJudge {
       this.#blame(record, life, `exited with ${SANITIZER_EXIT}`);
   }
 
+  #disturb(): void {
+    this.#hasMetFault = true;
+    for (const life of this.#lives.values()) life.isCalm = false;
+  }
+
   #noteFault({ kind, data }: LogRecord): void {
+    this.#activeFaults += kind === "fault.begin" ? 1 : -1;
     const fault = fieldsOf(fieldsOf(data).fault);
     if (kind === "fault.end") this.#diskFaults.delete(fieldsOf(data).id);
     else if (DISK_FAULTS.includes(textOf(fault, "kind"))) this.#diskFaults.add(fault.id);

@@ -1,5 +1,5 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { runsGoTests, trialOf } from "../../scenario/index.js";
+import { hasTrials, purposeOf, runsGoTests, trialOf } from "../../scenario/index.js";
 import {
   pluginsOf,
   prolongationMaxOf,
@@ -32,10 +32,13 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   if (runsGoTests(scenario)) return [new GoTests()];
   const audits = scenario.workload ? new Audits(scenario.workload.onlyReads === true) : null;
   const trial = trialOf(scenario);
+  const { discovery, entrances } =
+    (scenario.workload && purposeOf(scenario.workload, "first-run")) ?? {};
+  const isGuessing = (discovery ?? entrances) !== undefined;
   return [
     new Assertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
-    new Crashes(scenario.allowUntested ?? []),
+    new Crashes(scenario.allowUntested ?? [], hasTrials(scenario) || isGuessing),
     // The client judges a start that it has killed, and may only warn of it. It also judges the starts of an upgrade.
     ...(trial?.kind === "start" || trial?.kind === "upgrade"
       ? []

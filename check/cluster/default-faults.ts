@@ -22,11 +22,10 @@ export function defaultFaults(
   outages: Outages = LONG_OUTAGES,
 ): Settings {
   // Templates have no processes.
-  const killed = [
-    "etcd2.service",
-    "fleet.service",
-    ...units.filter((name) => !name.includes("@.")),
-  ];
+  const own = units.filter((name) => !name.includes("@."));
+  const killed = ["etcd2.service", "fleet.service", ...own];
+  // A unit cannot start while its fault lasts. With the default RestartSec= of 100 ms, a longer one would use up its start limit.
+  const killedFor = own.length === 0 ? "1ms..2s" : "1ms..90ms";
   return {
     budget: {
       from: writeDuration(from),
@@ -35,7 +34,7 @@ export function defaultFaults(
       partition: { count: "1..2", for: outages.partition, one_way: "20%" },
       link: { count: "0..2", for: "1s..20s", loss: "0%..50%", delay: "0..500ms" },
       crash: { count: "0..1", for: outages.crash },
-      "kill-process": { count: "0..2", for: "1ms..2s", units: killed },
+      "kill-process": { count: "0..2", for: killedFor, units: killed },
       // A host that is paused for longer than fleet's TTL returns with units that run elsewhere by then.
       pause: { count: "0..1", for: "100ms..1s" },
       "slow-disk": { count: "0..1", for: "1s..20s", delay: "10ms..300ms" },

@@ -1,7 +1,12 @@
-import type { BigIntStats } from "node:fs";
-import { join } from "node:path";
+import { accessSync, type BigIntStats, closeSync, constants, openSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Command, Option } from "commander";
-import { checkNoWriter, followLinks, startOfFile } from "../../adapters/files/orlog/index.js";
+import {
+  checkNoWriter,
+  followLinks,
+  startOfFile,
+  writeProblem,
+} from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import { errorIn } from "../../sim/scenario/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
@@ -13,19 +18,27 @@ import { BEGINNINGS, type Output, type OutputKind } from "./kinds.js";
  * What an option or an argument names: a file of some kind, a folder for files of these names, or a log. `LogWriter`
  * decides if a log replaces a file. A recording is continued, and never replaced.
  */
-type Declared = OutputKind | readonly string[] | "log" | "recording";
+type Declared = OutputKind | Folder | "log" | "recording";
+
+interface Folder {
+  readonly names: readonly string[];
+  /** The paths of the files in it that an earlier command has written, and that may be replaced. */
+  readonly earlierIn?: (folder: string) => readonly string[];
+}
 
 /** The files of the command that runs. */
 interface Files {
   readonly inputs: BigIntStats[];
   /** Paths of all declared outputs. */
   readonly outputs: string[];
+  /** Paths in declared folders that may be replaced. */
+  readonly earlier: string[];
   readonly overwrite: boolean;
   /** Why outputs were not saved. */
   readonly problems: Diagnostic[];
 }
 
-let files: Files = { inputs: [], outputs: [], overwrite: false, problems: [] };
+let files: Files = { inputs: [], outputs: [], earlier: [], overwrite: false, problems: [] };
 
 /**
  * Declares the outputs of a command, and adds `--overwrite`. Its other arguments, and options whose value is a `<file>`,
@@ -50,7 +63,7 @@ export function declareOutputs(
 
 function begin(command: Command, declared: Readonly<Record<string, Declared>>): void {
   const overwrite = command.getOptionValue("overwrite") === true;
-  files = { inputs: [], outputs: [], overwrite, problems: [] };
+  files = { inputs: [], outputs: [], earlier: [], overwrite, problems: [] };
   const named = pathsOf(command);
   for (const [name, path] of named) {
     if (!Object.hasOwn(declared, name)) keepInput(path === "-" ? 0 : path);
@@ -84,7 +97,7 @@ function pathsOf(command: Command): readonly (readonly [name: string, path: stri
   ];
 }
 
-function claim(path: string, what: Exclude<Declared, readonly string[]>): void {
+function claim(path: string, what: Exclude<Declared, Folder>): void {
   const isLog = what === "log" || what === "recording";
   if (path === "") end(outputProblem('""', "an empty name", "Give the name of a file."));
   // The lines of a log and the printed text would overwrite each other.
@@ -96,12 +109,32 @@ function claim(path: string, what: Exclude<Declared, readonly string[]>): void {
   files.outputs.push(path);
 }
 
-function claimFolder(folder: string, names: readonly string[]): void {
+function claimFolder(folder: string, { names, earlierIn }: Folder): void {
   if (folder === "") end(outputProblem('""', "an empty name", "Give the name of a folder."));
   if (statusOf(folder)?.isDirectory() === false) {
     end(outputProblem(folder, "a file", "Choose another name.", "a folder"));
   }
+  files.earlier.push(...(earlierIn?.(folder) ?? []));
   for (const name of names) claim(join(folder, name), "file");
+}
+
+/** Ends the program if a file cannot be written. Long work asks this first. Missing folders count as made. */
+export function refuseUnwritable(path: string): void {
+  if (isStream(path)) return;
+  let existing = followLinks(path);
+  while (statusOf(existing) === null && dirname(existing) !== existing)
+    existing = dirname(existing);
+  try {
+    if (statusOf(path)?.isFile()) accessSync(path, constants.W_OK);
+    else {
+      // The mode does not show a full quota, and says nothing of /proc or to root.
+      const probe = join(existing, `orrery-${process.pid}.partial`);
+      closeSync(openSync(probe, "wx"));
+      rmSync(probe);
+    }
+  } catch (error) {
+    end(writeProblem(path, error));
+  }
 }
 
 /** Protects a file that the command reads but its command line doesn't name. Ends the program if it is an output. */
@@ -169,7 +202,7 @@ function foreignAt(path: string, kind: OutputKind, overwrite = files.overwrite):
   if (status.isSocket()) return outputProblem(path, "a socket", "Choose another file.");
   const beginning = BEGINNINGS[kind];
   const isOurs = status.isFile() && (status.size === 0n || beginning?.test(startOfFile(path)));
-  if (overwrite || isOurs === true) return null;
+  if (overwrite || isOurs === true || files.earlier.includes(path)) return null;
   const expected = `a new file${beginning === null ? "" : `, or an earlier ${kind} that Orrery wrote`}`;
   const advice = "Choose another name, or replace it with --overwrite.";
   return outputProblem(path, "an existing file", advice, expected);

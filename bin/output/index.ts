@@ -11,6 +11,7 @@ export {
   declareOutputs,
   failAfterResult,
   keepInput,
+  refuseUnwritable,
   replaceEarlier,
   saveOutput,
   writeOutputs,

@@ -1,5 +1,5 @@
 /** One table: each command that judges, on a healthy, a harmful and an unreadable input. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { cluster, type PropertyViolation } from "../../check/index.js";
 import { LogDecoder, LogEncoder, VERDICT_WORDS } from "../../core/kernel/index.js";
@@ -213,4 +213,106 @@ test.each<[string, string[], () => Promise<string[][]>]>([
 test("a safeguard of etcd is refused for servers that run without it", async () => {
   const { code, err } = await orrery("run", ...(SERVERS[0] ?? []), "--safeguard", "pre_vote=off");
   expect([code, err]).toEqual([2, expect.stringMatching(/pre_vote=off, which changes nothing/)]);
+});
+
+test("a check replaces its earlier failure, and removes it after a pass", async () => {
+  const check = (i: number, ...more: string[]) =>
+    orrery("check", SCENARIOS[i] ?? "", ...ONE_SEED, "--out", at("again"), ...more);
+  const wrong = file(
+    "wrong.mjs",
+    "export const always = { wrong: (now) => now.hosts.length === 0 };",
+  );
+  expect([(await check(1)).code, (await check(1)).code]).toEqual([1, 1]);
+  expect(readdirSync(at("again"))).toContain("failure.yaml");
+  expect((await check(0, "--properties", wrong)).code).toBe(1);
+  expect(readdirSync(at("again"))).toEqual(["failure.orlog"]);
+  expect((await check(2)).code).toBe(3);
+  expect(readdirSync(at("again"))).toEqual(["failure.orlog"]);
+  expect((await check(0)).code).toBe(0);
+  expect(readdirSync(at("again"))).toEqual([]);
+});
+
+test.each([
+  ["--junit", "report.xml"],
+  ["--out", "failure"],
+])("a check that cannot write %s says so before its search", async (option, name) => {
+  const path = `${file("plain-file", "")}/${name}`;
+  const { code, out, err } = await orrery("check", SCENARIOS[0] ?? "", ...ONE_SEED, option, path);
+  expect([code, out, err]).toEqual([2, "", expect.stringContaining("a file in place of a folder")]);
+});
+
+test("a plan fails if all hosts of a group, or all replicas of a workload, are down at once", async () => {
+  const plan = async (...words: string[]) =>
+    (await orrery("plan", "rollout", "-n", "10", "-w", "1", ...words)).out.split("\n")[0];
+  const groups = file("groups.ini", "[web]\nweb-1\nweb-2\n[db]\ndb-1\n");
+  const careful = ["--policy", file("careful.yaml", "reboot: { max_reboots: 1 }")];
+  expect(await plan(groups)).toMatch(/^Failed \(in-service\): all hosts of the group web are down/);
+  expect(await plan(groups, ...careful)).toMatch(/^Passed.*each group keeps a host/);
+  const lame = file("lame.csv", "name,group,status\nweb-1,web,up\nweb-2,web,down\n");
+  expect(await plan(lame, ...careful)).toMatch(/^Failed \(.*in-service/);
+  const crowded = dump("crowded", ...pods("web", [1, 1]), ...pods("job", [2]));
+  expect(await plan(crowded)).toMatch(
+    /^Failed \(in-service\): all replicas of Deployment shop\/web are down/,
+  );
+  expect(await plan(crowded, "--require", "outages=2")).toMatch(/^Passed/);
+});
+
+test.each([
+  [
+    "fails one write in five",
+    "if (++writes % 5 === 0) return reply.writeHead(500).end();",
+    3,
+    /\d+ of 48 writes failed/,
+  ],
+  [
+    "fails all writes after its first ones",
+    "if (++writes > 3) return reply.writeHead(500).end();",
+    3,
+    /of 48 writes failed/,
+  ],
+  ["exits at its 21st write", "if (++writes === 21) process.exit(1);", 3, /ended with status 1/],
+  [
+    "dies of a TypeError at its 21st write",
+    "if (++writes === 21) reply.missing.end();",
+    1,
+    /no fault had struck it: TypeError/,
+  ],
+  ["fails one write", "if (++writes === 9) return reply.writeHead(500).end();", 0, /^Passed/],
+])("a server that %s without any fault", async (name, line, code, words) => {
+  const server = file(
+    `${name.replaceAll(" ", "-")}.mjs`,
+    `import fs from "node:fs";
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+const log = fs.openSync("store.log", "a");
+fs.fsyncSync(fs.openSync(".", "r"));
+const values = new Map([...fs.readFileSync("store.log", "utf8").matchAll(/^(\\S+) (\\S*);/gm)].map(([, key, value]) => [key, value]));
+let writes = 0;
+createServer(async (request, reply) => {
+  const { method, url } = request;
+  if (method === "GET") return reply.writeHead(values.has(url) ? 200 : 404).end(values.get(url));
+  const value = await text(request).catch(() => null);
+  if (value === null) return reply.writeHead(400).end();
+  ${line}
+  fs.appendFileSync(log, "\\n" + url + " " + value + ";");
+  fs.fsyncSync(log);
+  values.set(url, value);
+  reply.writeHead(204).end();
+}).listen(process.env.PORT);`,
+  );
+  const procfile = file("Procfile", `store: node ${server}\n`);
+  const ended = await orrery(
+    "check",
+    "--procfile",
+    procfile,
+    ...SERVER.slice(2),
+    "--ports",
+    "5000",
+    "-n",
+    "2",
+    "-w",
+    "1",
+    "--no-shrink",
+  );
+  expect([ended.code, ended.out]).toEqual([code, expect.stringMatching(words)]);
 });

@@ -37,7 +37,7 @@ import {
   whyUndecided,
 } from "./check.js";
 import { type DaemonOptions, daemonOf, requestEntries } from "./daemons.js";
-import { saveLog } from "./failure-log.js";
+import { removeOldLog, saveLog } from "./failure-log.js";
 import { earlyFailureNotes } from "./failure-notes.js";
 import type { ClusterOptions } from "./options.js";
 import { type ProgramOptions, pathOf, programOf } from "./programs.js";
@@ -346,6 +346,7 @@ export class Cluster {
     const errors = uncaughtLines(report.tested);
     if (report.judgement.verdict === "passed") {
       warn([...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
+      if (out !== undefined) removeOldLog(out);
       return tested ? report.tested : undefined;
     }
     const notes = failure === null ? [] : earlyFailureNotes(scenario, failure, report.tested);

@@ -14,10 +14,8 @@ import { dirname, join, relative } from "node:path";
 import { counted, formatTime, printable } from "../../core/view/index.js";
 import type { KeptDisk } from "../../sim/runs/index.js";
 import { DOTENV_SCRIPT, type Scenario } from "../../sim/scenario/index.js";
+import { MARKER } from "./failure-folder.js";
 import { DOTENV_READER, startCommand } from "./start-command.js";
-
-/** Marks a folder that the next failure may replace. */
-const MARKER = ".written-by-orrery";
 
 /** Writes the hosts' files into `disks` below a folder, and says how to start the real programs on them. It never throws, which would hide the failure. */
 export function saveDisks(out: string, scenario: Scenario, disks: readonly KeptDisk[]): string[] {

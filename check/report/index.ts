@@ -12,6 +12,13 @@ export { saveDisks } from "./disks.js";
 export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { entryWarnings } from "./entries.js";
+export {
+  earlierFailureIn,
+  FAILURE_LOG,
+  MARKER,
+  markerOf,
+  removeFailure,
+} from "./failure-folder.js";
 export { recordFailure } from "./failure-log.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { annotationsOf, summaryOf, withoutCommands } from "./github.js";

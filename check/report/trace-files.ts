@@ -4,6 +4,7 @@ import { formatTime, printable, TRACE_FILE, textOf } from "../../core/view/index
 import { type Evidence, type RunOrigin, runHeader } from "../../sim/runs/index.js";
 import { withEvents } from "../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../viz/analysis/timeline/index.js";
+import { MARKER } from "./failure-folder.js";
 
 /** Writes the trace of a failure and each host's output, and returns lines about them. It never throws, which would hide the failure. */
 export function saveTrace(out: string, origin: RunOrigin, { records, trace }: Evidence): string[] {
@@ -22,7 +23,8 @@ export function saveTrace(out: string, origin: RunOrigin, { records, trace }: Ev
         .map((note) => `${JSON.stringify(note)}\n`)
         .join(""),
     );
-    if (outputs.size > 0) mkdirSync(folder, { recursive: true });
+    const isNew = outputs.size > 0 && mkdirSync(folder, { recursive: true }) !== undefined;
+    if (isNew) writeFileSync(join(folder, MARKER), "");
     for (const [host, text] of outputs) writeFileSync(join(folder, `${host}.log`), text);
   } catch (error) {
     return [printable(`  the trace could not be written to ${out}: ${Object(error).message}`)];

@@ -9,7 +9,7 @@ import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
 import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { declareOutputs } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
-import { FAILURE_FILES } from "./out.js";
+import { FAILURE_FOLDER } from "./out.js";
 import { requestOf } from "./request.js";
 import { check } from "./run.js";
 import { SHORT_HELP } from "./short-help.js";
@@ -33,8 +33,8 @@ export function checkCommand(): Command {
   );
   declareOutputs(
     addOptions(command.optionsGroup("The result:"), RESULT),
-    { out: FAILURE_FILES, junit: "JUnit report", failures: [] },
-    "replace the files of an earlier check in the folder",
+    { out: FAILURE_FOLDER, junit: "JUnit report", failures: { names: [] } },
+    "also replace files that Orrery did not write, or that you have edited",
   );
   warnIfRepeated(command, ["exec", "variant"]);
   return scenarioOptions(command.optionsGroup("Scenarios and safeguards:"))

@@ -2,10 +2,15 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { type LogSink, LogWriter, writeProblem } from "../../../adapters/files/orlog/index.js";
 import {
+  earlierFailureIn,
+  FAILURE_LOG,
   type FailedRun,
   headerOf,
+  MARKER,
+  markerOf,
   type Recording,
   recordFailure,
+  removeFailure,
   type SubjectReport,
   settingsOf,
   testText,
@@ -42,10 +47,32 @@ type Files = Pick<SubjectReport, "written" | "log" | "files">;
 const NAME = "failure";
 
 /** The files that `--out` may write. */
-export const FAILURE_FILES: readonly string[] = [
-  ...["orlog", "yaml", "test.mjs"].map((end) => `${NAME}.${end}`),
-  TRACE_FILE,
-];
+export const FAILURE_FOLDER = {
+  names: [FAILURE_LOG, `${NAME}.yaml`, `${NAME}.test.mjs`, TRACE_FILE],
+  earlierIn: earlierFailureIn,
+} as const;
+
+/** Saves the files of a failure, and then removes those of an earlier one that they have not replaced. */
+function replaceFailure(folder: string, outputs: readonly Output[]): boolean {
+  const stale = earlierFailureIn(folder).filter((old) => outputs.every(({ path }) => path !== old));
+  const isSaved = saveInFolders(outputs);
+  if (isSaved) warnOf(removeFailure(folder, stale));
+  return isSaved;
+}
+
+/** After a pass, `explain` of the folder must not tell a failure that is gone. */
+export function removeEarlierFailure(folder: string): void {
+  const paths = earlierFailureIn(folder);
+  if (paths.length === 0) return;
+  const problem = removeFailure(folder, paths);
+  if (problem === null)
+    console.error(printable(`note: the earlier failure in ${folder} is removed`));
+  warnOf(problem);
+}
+
+function warnOf(problem: string | null): void {
+  if (problem !== null) console.error(printable(`warning: ${problem}`));
+}
 
 /**
  * Writes the log of the smallest run, its scenario, and a test that fails as long as the scenario does. Returns null if
@@ -66,7 +93,7 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
   const scenario = source.read(text);
   if (scenario === null) throw new Error("the written scenario is not valid");
   const files = {
-    log: join(folder, `${NAME}.orlog`),
+    log: join(folder, FAILURE_LOG),
     scenario: join(folder, `${NAME}.yaml`),
     test: join(folder, `${NAME}.test.mjs`),
   };
@@ -78,14 +105,20 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
     variant,
     isSafer: words.includes("--safeguard"),
   });
-  const included = [...source.included]
-    .map(([name, content]) => ({ path: join(folder, name), kind: "file", content }) as const)
+  const earlier = earlierFailureIn(folder);
+  const texts = [
     // They are already there if this is the scenario's own folder.
-    .filter(({ path, content }) => !hasContent(path, content));
-  const isSaved = saveInFolders([
-    ...included,
-    { path: files.scenario, kind: "file", content: text },
-    { path: files.test, kind: "file", content: test },
+    ...[...source.included].filter(
+      ([name, content]) =>
+        earlier.includes(join(folder, name)) || !hasContent(join(folder, name), content),
+    ),
+    [`${NAME}.yaml`, text],
+    [`${NAME}.test.mjs`, test],
+  ] as const;
+  const isSaved = replaceFailure(folder, [
+    ...[...texts, [MARKER, markerOf(texts)] as const].map(
+      ([name, content]): Output => ({ path: join(folder, name), kind: "file", content }),
+    ),
     {
       path: files.log,
       kind: "file",
@@ -121,12 +154,12 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
 
 /** Writes only the log of a run. If it cannot be saved, that is reported after the result. */
 export function writeLogOnly(folder: string, run: FailedRun | Recording): Files {
-  const path = join(folder, `${NAME}.orlog`);
+  const path = join(folder, FAILURE_LOG);
   const content = (write: (bytes: Uint8Array) => void) =>
     "header" in run
       ? writeLog(path, run.header, write, (add) => run.records.forEach(add))
       : writeRun(path, run, run.first, write);
-  if (!saveInFolders([{ path, kind: "file", content }]))
+  if (!replaceFailure(folder, [{ path, kind: "file", content }]))
     return { written: null, log: null, files: [] };
   return { written: null, log: path, files: [`written to ${folder}:`, logLine(path)] };
 }

@@ -134,7 +134,7 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   "core/models/systemd": ["unitfile", "config", "state", "unit", "job"],
   sim: [
-    "cache",
+    "cache secrets",
     "images",
     "agenda scenario go threads",
     "faults lint world plan",

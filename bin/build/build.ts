@@ -23,6 +23,8 @@ const STARTED = {
   "bin/main": "bin/main.ts",
 };
 
+const TOKEN_RULES = "@secretlint/secretlint-rule-preset-recommend";
+
 const LOADER = "chunks/load.js";
 
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
@@ -88,8 +90,12 @@ export async function bundle(
     // A late import, even an unused one, would keep all that its module imports.
     external: ["./show-screen.js"],
     packages: "external",
-    // The ends of a YAML file are no document, and its parser takes as long to load as all the rest.
-    alias: { yaml: "data:text/javascript,exports.parse = () => null" },
+    alias: {
+      // The ends of a YAML file are no document, and its parser takes as long to load as all the rest.
+      yaml: "data:text/javascript,exports.parse = () => null",
+      // A path is bundled. Users do not have this package.
+      [TOKEN_RULES]: `./node_modules/${TOKEN_RULES}/module/index.js`,
+    },
     define: { ORRERY_PROGRAM: JSON.stringify(thisProgram()) },
     minifyWhitespace: true,
   });

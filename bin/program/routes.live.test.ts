@@ -66,7 +66,7 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
       1,
       expect.stringMatching(/web was killed just before/),
     ]);
-    expect(out).toContain('"password":"***"');
+    expect(out).toContain('"password":"[secret]"');
     expect(out + readFileSync(at("run.orlog"), "utf8")).not.toContain("Zq7");
     expect((await shellIn(folder, "orrery verify run.orlog")).err).toContain(TESTS);
     expect(

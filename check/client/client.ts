@@ -11,8 +11,8 @@ import {
   secretsOf,
   startTimeOf,
   type Workload,
-  withoutPasswords,
 } from "../../sim/scenario/index.js";
+import { withoutSecrets } from "../../sim/secrets/index.js";
 import {
   type Access,
   CHANGE_KINDS,
@@ -79,7 +79,7 @@ export class Client implements Sender {
       kind === "upgrade" ||
       workload.replay ||
       purposeOf(workload, "first-run")?.discovery?.source === "tests";
-    this.hide = quotesScript ? (text) => withoutPasswords(secrets.mask(text)) : secrets.mask;
+    this.hide = quotesScript ? (text) => withoutSecrets(secrets.mask(text)) : secrets.mask;
     this.network = ProgramNetwork.of(process);
     this.pods = podsOf(process.run);
     this.startTime = startTimeOf(process.run.simulation.scenario);

@@ -1,8 +1,10 @@
 /** The files that `include` and `extends` name. Compose merges them, but its output does not say where each service comes from. */
+
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import { type Path, readText, SourceDocument } from "../../sim/scenario/index.js";
+import { withoutUrlSecrets } from "../../sim/secrets/index.js";
 import { contentOf } from "./yaml.js";
 
 export interface Source {
@@ -122,7 +124,7 @@ export class Parts {
         severity: "error",
         position: document.position(place, "value"),
         // A URL may have a password.
-        found: `no file ${given.replace(/\/\/[^/]*@/, "//")}`,
+        found: `no file ${withoutUrlSecrets(given)}`,
         expected: "the path of a Compose file on this machine, without variables",
         advice: "Correct it, or check the output of: docker compose config --no-interpolate",
       });

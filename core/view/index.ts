@@ -136,7 +136,6 @@ export {
   type StoredKey,
 } from "./now.js";
 export { factOfRecording } from "./observed.js";
-export { replacePasswords } from "./passwords.js";
 export { PluginFacts } from "./plugins.js";
 export {
   FORGET_HOST,

@@ -1,7 +1,8 @@
 /** Requests to the API of Kubernetes, whatever carries them. */
+
 import * as z from "zod";
 import { parseJson } from "../../../core/kernel/index.js";
-import { withoutUrlSecrets } from "../url-secrets.js";
+import { withoutSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
 
 /** How the API server refuses a request. */
 export const statusSchema = z.object({
@@ -32,7 +33,7 @@ export class KubectlFailure extends Error {
       .slice(0, 10 * MESSAGE_MAX)
       .trim()
       .split(/\s+/);
-    super(words.map(withoutUrlSecrets).join(" ").slice(0, MESSAGE_MAX));
+    super(withoutSecrets(words.map(withoutUrlSecrets).join(" ")).slice(0, MESSAGE_MAX));
     this.status = status;
   }
 }

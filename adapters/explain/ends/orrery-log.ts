@@ -1,9 +1,9 @@
 import { parseJson } from "../../../core/kernel/index.js";
 import { factSentence, fieldsOf, HostNames, numberOf, textOf } from "../../../core/view/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import { clockOf } from "../../../viz/analysis/timeline/index.js";
 import type { Glimpse } from "../../../viz/tui/index.js";
 import { openLog } from "../../files/orlog/index.js";
-import { withoutSecrets } from "../import/index.js";
 import { readEnds } from "./file-ends.js";
 
 /** The hosts and the last facts of a log of Orrery; null if the file is none. Checksums are left to the whole reading. */

@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames } from "../../../core/view/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import { dayAndTime } from "../../../viz/analysis/timeline/index.js";
 import type { FileGlimpse, Glimpse } from "../../../viz/tui/index.js";
 import {
@@ -16,7 +17,6 @@ import {
   sourcesAt,
   type Timed,
   withError,
-  withoutSecrets,
 } from "../import/index.js";
 import { type FileEnds, readEnds } from "./file-ends.js";
 

@@ -12,5 +12,5 @@ export { type Counted, countPatterns } from "./patterns.js";
 export { withError } from "./programs/said.js";
 export type { Imported, ImportOrigin, Skipped } from "./records.js";
 export { redacted } from "./redact.js";
-export { environmentMask, withoutSecrets } from "./secrets.js";
+export { continuationMask, environmentMask } from "./secrets.js";
 export { type Name, packingOf, scanLines, sourcesAt, TooLarge, Unpacker } from "./sources/index.js";

@@ -5,9 +5,10 @@ import {
   type Micros,
 } from "../../../core/kernel/index.js";
 import { numberOf, shortened, textOf, textsOf } from "../../../core/view/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import type { Entry } from "./entry.js";
 import type { Finding, Findings } from "./program.js";
-import { mapTexts, withoutSecrets } from "./secrets.js";
+import { mapTexts } from "./secrets.js";
 
 /** What one file has of one host. Times are those of the log, since `started`. */
 export interface ImportedFile {

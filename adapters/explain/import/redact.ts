@@ -1,8 +1,9 @@
 import { isIPv6 } from "node:net";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { MASK, withoutSecrets } from "../../../sim/secrets/index.js";
 import { isGeneralName } from "./containers/index.js";
 import type { Imported } from "./records.js";
-import { mapTexts, withoutSecrets } from "./secrets.js";
+import { mapTexts } from "./secrets.js";
 
 const NAME = String.raw`([A-Za-z0-9][\w.-]{0,251}\w)`;
 const IS = String.raw`\\?"? ?[=:] ?\\?"?`;
@@ -200,7 +201,7 @@ function hider(
       const [what = ""] = FORMS.find(([form]) => groups[form] !== undefined) ?? [];
       if (what === "literal") {
         const [, open = "", inner = found, close = ""] = QUOTED.exec(found) ?? [];
-        const isKept = ["", "[secret]"].includes(inner) || UNIT.test(inner);
+        const isKept = ["", MASK].includes(inner) || UNIT.test(inner);
         return isKept ? found : open + substitutes.of(inner, what) + close;
       }
       const isKept =

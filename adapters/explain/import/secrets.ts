@@ -1,9 +1,5 @@
-import { replacePasswords } from "../../../core/view/index.js";
-
-const MASK = "[secret]";
-
-/** Replaces passwords, tokens and keys in a text. */
-export const withoutSecrets = (text: string): string => replacePasswords(text, () => MASK);
+import { ContinuedSecrets, MASK, replaceSpans } from "../../../sim/secrets/index.js";
+import { readPrefix } from "./containers/index.js";
 
 const ENV_KEY = /^[\s-]*(?="?[eE]nv"?: ?\[?\s*$)/;
 const VALUE_KEY = /^([\s-]*)"?[vV]alue"?: ?/;
@@ -33,6 +29,21 @@ export function environmentMask(): (line: string) => string {
     if (value !== null) return value[0] + MASK;
     if (!isInside && !line.includes('"env')) return line;
     return INLINE_VALUES.reduce((text, inline) => text.replace(inline, `$1${MASK}`), line);
+  };
+}
+
+/** Returns a function that masks a value whose name is on an earlier line. Give it the lines of one file in order, with their prefixes. */
+export function continuationMask(): (line: string) => string {
+  const continued = new ContinuedSecrets();
+  return (line) => {
+    const { text = line, pid = "", program = "" } = readPrefix(line) ?? {};
+    const spans = continued.find(text, pid || program);
+    if (spans.length === 0) return line;
+    const masked = replaceSpans(text, spans, () => MASK);
+    // A collector that writes JSON has escaped the message.
+    const escaped = (message: string): string => JSON.stringify(message).slice(1, -1);
+    const write = line.includes(text) ? String : escaped;
+    return line.includes(write(text)) ? line.replace(write(text), () => write(masked)) : masked;
   };
 }
 

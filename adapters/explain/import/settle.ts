@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
 import { DAY, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { counted, groupBy, listNames, textsOf } from "../../../core/view/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import { type Guess, inYear, nearestYear, yearOf, zoneText } from "./containers/index.js";
 import type { Finding } from "./program.js";
-import { withoutSecrets } from "./secrets.js";
 import type { Kept } from "./series.js";
 
 /** A file that was read. */

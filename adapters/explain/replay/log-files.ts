@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { parseJson } from "../../../core/kernel/index.js";
 import { fieldsOf, shortened } from "../../../core/view/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import { runWithin } from "../../../viz/analysis/timeline/index.js";
 import type { Excerpt, FilePlace, Hits, LogFiles, Pattern } from "../../../viz/tui/index.js";
 import type { Counted, SettledLogs } from "../import/index.js";
@@ -54,7 +55,7 @@ export function logFiles(
 
 /** Returns what puts a message on one line, without its secrets. */
 async function masking(): Promise<(message: string) => string> {
-  const { withoutSecrets, environmentMask } = await importer();
+  const { environmentMask } = await importer();
   return (message) => {
     const masked = message.slice(0, KEPT_CHARACTERS).split("\n").map(environmentMask());
     return onOneLine(withoutSecrets(plain(masked.join("\n"))));
@@ -70,7 +71,7 @@ async function read(
   importedMs: number,
   signal: AbortSignal,
 ): Promise<Excerpt> {
-  const { scanLines, withoutSecrets, environmentMask, journalEntry } = await importer();
+  const { scanLines, continuationMask, environmentMask, journalEntry } = await importer();
   const kept: string[] = [];
   let last = 0;
   let warning = "";
@@ -99,7 +100,7 @@ async function read(
   });
   if (last === 0) throw new Error(`cannot open ${file}: ${problem}`);
   const shown = (text: string): string => onOneLine(withoutSecrets(plain(text)));
-  const lines = kept.map((original) => {
+  const lines = kept.map(continuationMask()).map((original) => {
     const text = shown(original);
     const entry = journalEntry(journalFields(original));
     if (!entry?.stamp) return { text, row: text };

@@ -2,6 +2,7 @@ import { defer, firstValueFrom, retry } from "rxjs";
 import type { RolloutEnded, RolloutFact } from "../../../core/operate/rollout/index.js";
 import { formatDuration } from "../../../core/text/words/index.js";
 import { factSentence, HostNames } from "../../../core/view/index.js";
+import { withoutSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
 import { chatText, post, reasonOf } from "../../live/index.js";
 import { STALLED_AFTER, type Wait } from "./stalls.js";
 
@@ -35,9 +36,7 @@ export function errorNotice(
   message: string,
 ): Notice {
   // A refusal may quote the URL of an image, whose login and query don't belong in a chat.
-  const detail = message
-    .replace(/(?<=:\/\/)[^\s/]*@/g, "")
-    .replace(/(:\/\/[^\s?]*)\?[^\s"]*/g, "$1");
+  const detail = withoutSecrets(withoutUrlSecrets(message));
   const verb = outcome === "refused" ? "was refused" : "ended with an error";
   const sentence = `${titleOf(version)} ${verb}: ${detail.replace(/\.$/, "")}`;
   return { event: `rollout-${outcome}`, sentence, rollout: { outcome, version, detail } };

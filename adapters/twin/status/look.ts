@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { UNREAD } from "../../../core/operate/status/index.js";
 import { type Fields, fieldsOf } from "../../../core/view/index.js";
-import { withoutUrlSecrets } from "../../clients/url-secrets.js";
+import { withoutSecrets as maskSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
 
 /** Begins a line that names the next part of the script's output, or gives its exit code. */
 export const MARK = "@orrery";
@@ -121,7 +121,7 @@ export function settingsOf(text: string): ReadonlyMap<string, string> {
 
 const MESSAGE_MAX = 300;
 
-/** A message of a program, without the passwords and tokens that its URLs may have. */
+/** A message of a program, short, and without its secrets. */
 export function withoutSecrets(message: string): string {
-  return withoutUrlSecrets(message.slice(0, 10 * MESSAGE_MAX)).slice(0, MESSAGE_MAX);
+  return maskSecrets(withoutUrlSecrets(message.slice(0, 10 * MESSAGE_MAX))).slice(0, MESSAGE_MAX);
 }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { HostEffect } from "../../../core/operate/rollout/index.js";
+import { MaskedCommands } from "../../../sim/secrets/index.js";
 import { withoutSecrets } from "../status/index.js";
 import { exitingOnTerm, GRACE_MS, timedOut } from "./limited.js";
 
@@ -18,7 +19,11 @@ export const hookVariables = ({ host, version }: HookEffect): Record<string, str
 });
 
 /** Runs a `local` hook of the policy. Returns why it failed; "" if it didn't. */
-export function runLocally(effect: HookEffect, timeoutMs: number): Promise<string> {
+export function runLocally(
+  effect: HookEffect,
+  timeoutMs: number,
+  masked = new MaskedCommands(),
+): Promise<string> {
   return new Promise((resolve) => {
     // In a process group of its own, ^C doesn't end it in the middle.
     const child = spawn("sh", ["-ec", exitingOnTerm(effect.hook.command)], {
@@ -62,7 +67,8 @@ export function runLocally(effect: HookEffect, timeoutMs: number): Promise<strin
         return;
       }
       clearTimeout(timer);
-      const said = (): string => withoutSecrets(output.trim().split("\n").at(-1) ?? "");
+      const said = (): string =>
+        withoutSecrets(masked.maskOutput(output).trim().split("\n").at(-1) ?? "");
       const report = (): void => end(code === 0 ? "" : said() || (signal ?? `exit code ${code}`));
       timer = setTimeout(report, DRAIN_MS);
       child.on("close", report);

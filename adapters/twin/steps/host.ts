@@ -9,6 +9,7 @@ import type {
   RolloutStimulus,
 } from "../../../core/operate/rollout/index.js";
 import type { AgentStatus, HostStatus } from "../../../core/operate/status/index.js";
+import { MaskedCommands } from "../../../sim/secrets/index.js";
 import { type RemoteShell, SshError } from "../../clients/ssh/index.js";
 import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
 import { BACKENDS, type Backend } from "./backends.js";
@@ -43,6 +44,8 @@ interface Options {
   readonly image: Image | null;
   /** They take the place of the host's own update system. */
   readonly commands?: Commands | null;
+  /** Has the originals of the masked commands in effects. */
+  readonly masked?: MaskedCommands;
   /** The folder for claim and note; null to find one. */
   readonly stateDir: string | null;
   /** The limit for an installation or a hook. */
@@ -62,6 +65,7 @@ export class DrivenHost {
   flaw = "";
   readonly #shell: RemoteShell;
   readonly #options: Options;
+  readonly #masked: MaskedCommands;
   #seen: Seen | null = null;
   /** The last status as it was read, without digests and commands. */
   #last: HostStatus | null = null;
@@ -71,6 +75,7 @@ export class DrivenHost {
     this.name = name;
     this.#shell = shell;
     this.#options = options;
+    this.#masked = options.masked ?? new MaskedCommands();
   }
 
   /** Carries out an effect, and returns its reply if it has one. A host that can't be reached is no error. */
@@ -185,7 +190,7 @@ export class DrivenHost {
     const { kind } = change.step;
     // The controller waits once more for an installation that has given no reply in time.
     const limitMs = kind === "install" ? 2 * stepTimeoutMs : stepTimeoutMs;
-    const script = changeScript(change, this.#seen, image, limitMs);
+    const script = changeScript(revealChange(change, this.#masked), this.#seen, image, limitMs);
     if (kind === "note" || kind === "reboot") return this.#write(script);
     if (kind !== "install") return this.#write(script, withMargin(limitMs));
     if (image?.kind !== "file") return this.#write(script, stepTimeoutMs);
@@ -212,7 +217,8 @@ export class DrivenHost {
       return {
         ...reply,
         result,
-        error: errorIn(said) || (result === "failed" ? "no reason given" : ""),
+        error:
+          errorIn(this.#masked.maskOutput(said)) || (result === "failed" ? "no reason given" : ""),
       };
     } catch (error) {
       if (!(error instanceof SshError)) throw error;
@@ -220,10 +226,14 @@ export class DrivenHost {
     }
   }
 
-  async #hook(effect: HostEffect & { kind: "hook" }): Promise<Pick<Changed, "result" | "error">> {
+  async #hook(shown: HostEffect & { kind: "hook" }): Promise<Pick<Changed, "result" | "error">> {
     const { stepTimeoutMs } = this.#options;
+    const effect = {
+      ...shown,
+      hook: { ...shown.hook, command: this.#masked.reveal(shown.hook.command) },
+    };
     if (effect.hook.where === "local") {
-      const error = await runLocally(effect, stepTimeoutMs);
+      const error = await runLocally(effect, stepTimeoutMs, this.#masked);
       return { result: error === "" ? "ok" : "failed", error };
     }
     const { result, error } = await this.#write(
@@ -234,17 +244,30 @@ export class DrivenHost {
   }
 
   async #check(gate: Gate): Promise<GateResult> {
+    const script = gateScript(revealGate(gate, this.#masked), GATE_MS);
     try {
-      const { code, stdout, stderr } = await this.#shell.run(gateScript(gate, GATE_MS), {
+      const { code, stdout, stderr } = await this.#shell.run(script, {
         timeoutMs: withMargin(GATE_MS),
         root: true,
       });
-      return gateResult(gate, code, stdout || stderr);
+      const output = stdout || stderr;
+      return gateResult(gate, code, code === 0 ? output : this.#masked.maskOutput(output));
     } catch (error) {
       if (!(error instanceof SshError)) throw error;
       return { problem: gateProblem(gate, error.message), isUnknown: true };
     }
   }
+}
+
+function revealGate(gate: Gate, masked: MaskedCommands): Gate {
+  if (gate.kind === "command") return { ...gate, command: masked.reveal(gate.command) };
+  return gate.kind === "url" ? { ...gate, url: masked.reveal(gate.url) } : gate;
+}
+
+function revealChange(change: Change, masked: MaskedCommands): Change {
+  const { step } = change;
+  if (step.kind !== "install" || step.command === undefined) return change;
+  return { ...change, step: { ...step, command: masked.reveal(step.command) } };
 }
 
 /** Limits the ssh processes of requests that go to all hosts at once. */

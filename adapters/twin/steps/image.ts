@@ -1,3 +1,5 @@
+import { withoutUrlSecrets } from "../../../sim/secrets/index.js";
+
 /** A local file, which is copied to each host. */
 export interface ImageFile {
   readonly path: string;
@@ -39,5 +41,5 @@ export function imageName(image: Image | null): string {
   if (image.kind === "file")
     return [image, ...(image.extensions ?? [])].map(({ sha256 }) => `sha256:${sha256}`).join(" ");
   if (image.pin !== undefined) return `${image.pin.repository}@${image.pin.digest}`;
-  return image.reference.replace(/(:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
+  return withoutUrlSecrets(image.reference);
 }

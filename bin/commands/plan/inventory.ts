@@ -17,6 +17,7 @@ import {
 import { MILLISECOND } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { failedIn, readDuration } from "../../../sim/scenario/index.js";
+import { MASK, withoutSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
 import { type ReadingFlags, readingOf, readingOptions } from "../../flags/inventory.js";
 import { readServiceAccount } from "../../flags/service-account.js";
 import { asTyped } from "../../input/samples.js";
@@ -100,8 +101,11 @@ export function originRows(
 
 /** Pages are passed around, so they must not repeat a login. */
 export function withoutCredential(word: string, i: number, words: readonly string[]): string {
-  if (/^--(?:token|password)$/.test(words[i - 1] ?? "")) return "REDACTED";
-  return word.replace(/^(--(?:token|password)=).*/s, "$1REDACTED").replace(/:\/\/[^/]*@/, "://");
+  const option = /^--[\w-]+$/.test(words[i - 1] ?? "") ? `${words[i - 1]}=` : "";
+  const [, name = "", value = ""] = /^(--[\w-]+=)?(.*)/s.exec(option + word) ?? [];
+  // Any value of such an option is a secret, also one that looks like a word or has spaces.
+  const isSecret = withoutSecrets(`${name}value`) !== `${name}value`;
+  return (option === "" ? name : "") + (isSecret ? MASK : withoutUrlSecrets(value));
 }
 
 /** The flags with which another command of kubectl reaches the same cluster, without a login. */

@@ -5,7 +5,8 @@ import { parse, parseDocument } from "yaml";
 import { isRead, proposalsIn, readHar, Visit } from "../../../check/client/index.js";
 import { textOfBytes } from "../../../core/text/words/index.js";
 import { counted, printable, shortened } from "../../../core/view/index.js";
-import { type Scenario, withKeptValues, withoutPasswords } from "../../../sim/scenario/index.js";
+import { type Scenario, withKeptValues } from "../../../sim/scenario/index.js";
+import { withoutSecrets as maskSecrets } from "../../../sim/secrets/index.js";
 import { addOptions } from "../../flags/option-table.js";
 import {
   type OptionName,
@@ -100,7 +101,7 @@ async function record(command: Command, folder: string): Promise<void> {
         `\nOpen ${urls.join(" or ")} in a private window. The application begins with empty databases.\nSet it up, log in, create something and look at it. Then press Ctrl+C here.\n`,
       ),
     onReply({ request: { method, url }, response }) {
-      const path = withoutPasswords(shortened(url.replace(/^http:\/\/[^/]*/, ""), 90));
+      const path = shortened(maskSecrets(url.replace(/^http:\/\/[^/]*/, "")), 90);
       if (!isRead({ method }) || (response?.status ?? 0) >= 500)
         console.log(printable(`  ${response?.status ?? "no reply to"} ${method} ${path}`));
     },

@@ -268,6 +268,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
   const options = {
     image,
     commands,
+    masked: rules.masked,
     stateDir,
     stepTimeoutMs: asTimerMs(policy.silentAfter),
     lookTimeoutMs,

@@ -1,3 +1,4 @@
+import { scryptSync } from "node:crypto";
 import * as z from "zod";
 import type { Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
@@ -32,7 +33,7 @@ function optionsOf(subject: Subject): Record<string, string | undefined> {
   return {
     "--to": version,
     "--image": imageName(image),
-    "--policy": policy.replaceAll("\r\n", "\n"),
+    "--policy": hashPolicy(policy),
     "--hosts": hosts.join(","),
     "--retry": String(retry),
     "--context": context,
@@ -40,6 +41,10 @@ function optionsOf(subject: Subject): Record<string, string | undefined> {
     "--allow-downgrade": allowDowngrade?.toString(),
   };
 }
+
+/** A policy may have secrets. The hash is slow, because a weak password could be guessed from it. */
+const hashPolicy = (text: string): string =>
+  `scrypt:${scryptSync(text.replaceAll("\r\n", "\n"), "orrery policy", 16).toString("hex")}`;
 
 export function saveRehearsal(
   path: string,
@@ -77,5 +82,10 @@ export function readSaved(path: string, subject: Subject): z.output<typeof schem
 }
 
 function parse(text: string): z.output<typeof schema> | null {
-  return schema.safeParse(parseJson(text)).data ?? null;
+  const saved = schema.safeParse(parseJson(text)).data ?? null;
+  const policy = saved?.options["--policy"];
+  // Up to 0.9, the file had the text of the policy.
+  if (saved !== null && policy !== undefined && !policy.startsWith("scrypt:"))
+    saved.options["--policy"] = hashPolicy(policy);
+  return saved;
 }

@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatDuration, shortened, textOf } from "../../../core/view/index.js";
-import { withoutPasswords } from "../../../sim/scenario/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import type { Recorder } from "./recorder.js";
 
 /** A command that sends no request for so long is taken to hang. */
@@ -53,7 +53,7 @@ export async function runCommand(recorder: Recorder, command: string): Promise<s
   stop.abort();
   await recorder.close();
   const last = lines
-    .map((line) => `"${shortened(withoutPasswords(client.hide(line)), LINE_LENGTH_MAX)}"`)
+    .map((line) => `"${shortened(withoutSecrets(client.hide(line)), LINE_LENGTH_MAX)}"`)
     .join(", ");
   return ending ? `${ending}${last && `. Its last lines: ${last}`}` : null;
 }

@@ -1,8 +1,9 @@
 /** Sends the requests of `--tests`: those of a command, or those of a HAR file. */
+
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { shortened } from "../../../core/view/index.js";
 import { outside, unwatched } from "../../../sim/programs/runtime/index.js";
-import { withoutPasswords } from "../../../sim/scenario/index.js";
+import { withoutSecrets } from "../../../sim/secrets/index.js";
 import type { Client } from "../client.js";
 import { hasStatusBetween, isFromApplication, type Reply } from "../protocols.js";
 import { type Call, type Recorder, runCommand } from "../recording/index.js";
@@ -46,13 +47,11 @@ export async function runTests(recorder: Recorder, tests: string): Promise<Endin
   return how === null ? null : { problem: `${tests} ${how}`, how, isFatal: true };
 }
 
-const nameOf = ({ method, url }: Step): string =>
-  withoutPasswords(`${method} ${shortened(url, 80)}`);
+const nameOf = ({ method, url }: Step): string => `${method} ${shortened(withoutSecrets(url), 80)}`;
 
 function said(client: Client, reply: Reply): string {
   const location = reply.headers?.location;
-  if (location !== undefined)
-    return `${reply.status} to ${withoutPasswords(client.hide(location))}`;
+  if (location !== undefined) return `${reply.status} to ${withoutSecrets(client.hide(location))}`;
   return reply.status !== undefined && /^\s*</.test(reply.body)
     ? `${reply.status}`
     : client.quote(reply, 80);

@@ -113,7 +113,7 @@ test.each<[string, readonly Write[], string[]]>([
       server("334 UA==\r\n"),
       client("aHVudGVyMg==\r\n"),
     ],
-    ["! AUTH ***", "AUTH → 334 UA==", "! ***"],
+    ["! AUTH [secret]", "AUTH → 334 UA==", "! [secret]"],
   ],
   [
     "an upgrade",
@@ -132,7 +132,7 @@ test("an answer comes with the write that shows the outcome", () => {
   const [statement] = conversation.sent(
     Buffer.from('POST /a HTTP/1.1\r\nContent-Length: 99\r\n\r\n{"password":"hunter2"'),
   );
-  expect(statement?.text).toBe('POST /a {"password":"***"');
+  expect(statement?.text).toBe('POST /a {"password":"[secret]"');
   expect(conversation.replied(Buffer.from("HTTP/1.1 400 Bad\r\n"))[0]?.statement).toBe(statement);
 });
 

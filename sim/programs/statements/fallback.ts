@@ -1,5 +1,5 @@
 /** For bytes that no protocol decodes: what a client writes before the server writes again is one statement. */
-import { HIDDEN } from "../../scenario/index.js";
+import { MASK } from "../../secrets/index.js";
 import type { Findings, Statement } from "./protocol.js";
 import { gistOf, isText, withoutIds } from "./text.js";
 
@@ -28,7 +28,7 @@ export class Fallback {
     if (!this.#isClientsTurn) return;
     this.#isClientsTurn = false;
     const gist = this.#textOf(bytes);
-    const text = this.#isChallenged && BASE64_LINE.test(gist) ? HIDDEN : gist;
+    const text = this.#isChallenged && BASE64_LINE.test(gist) ? MASK : gist;
     const shape = withoutIds(text.split(" ", 2).join(" "));
     this.unanswered = this.findings.ask({ text, shape, mayWrite: true });
   }
@@ -45,6 +45,6 @@ export class Fallback {
     if (this.#isEncrypted) return "encrypted data";
     if (!isText(bytes)) return "data";
     const gist = gistOf(bytes, this.findings.mask);
-    return gist.replace(LOGIN, `$1 ${HIDDEN}`) || "data";
+    return gist.replace(LOGIN, `$1 ${MASK}`) || "data";
   }
 }

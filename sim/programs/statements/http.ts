@@ -1,5 +1,5 @@
 /** HTTP/1.0 and 1.1, with the framing of RFC 9112, section 6.3. */
-import { withoutPasswords } from "../../scenario/index.js";
+import { withoutSecrets } from "../../secrets/index.js";
 import { type Decoder, enqueue, type Findings, type Protocol, type Statement } from "./protocol.js";
 import { KEPT_BYTES, type Reading, type Stream } from "./stream.js";
 import { isText, READ_BYTES, withoutIds } from "./text.js";
@@ -53,7 +53,7 @@ class HttpDecoder implements Decoder {
   constructor(private readonly findings: Findings) {}
 
   *readRequests(stream: Stream): Reading<never> {
-    const shown = (text: string): string => withoutPasswords(this.findings.mask(text));
+    const shown = (text: string): string => withoutSecrets(this.findings.mask(text));
     for (;;) {
       const line = yield* stream.line();
       if (line === "") continue;

@@ -1,5 +1,5 @@
 /** The wire protocol of MongoDB: OP_MSG, and the OP_QUERY that drivers still greet with. */
-import { withoutPasswords } from "../../scenario/index.js";
+import { withoutSecrets } from "../../secrets/index.js";
 import { type Document, documentOf } from "./bson.js";
 import {
   byHeader,
@@ -72,7 +72,7 @@ function jsonOf(value: unknown, mask: Mask): string {
   const json = JSON.stringify(value, (_, item) =>
     typeof item === "string" ? shortened(mask(item.slice(0, READ_BYTES))) : item,
   );
-  return withoutPasswords(mask(json.slice(0, READ_BYTES)));
+  return withoutSecrets(mask(json.slice(0, READ_BYTES)));
 }
 
 /** Undefined for a handshake or a login. */

@@ -1,7 +1,7 @@
 /** RESP2 and RESP3, the protocols of Redis and Valkey. */
 
 import { createHash } from "node:crypto";
-import { HIDDEN } from "../../scenario/index.js";
+import { MASK } from "../../secrets/index.js";
 import {
   type Decoder,
   enqueue,
@@ -123,7 +123,7 @@ function statementOf(name: string, rest: readonly Buffer[], mask: Mask): Stateme
   const text = [name, ...words].join(" ");
   const beforePassword = PASSWORD_FOLLOWS.exec(text)?.[0];
   return {
-    text: beforePassword === undefined ? text : `${beforePassword} ${HIDDEN}`,
+    text: beforePassword === undefined ? text : `${beforePassword} ${MASK}`,
     shape: `${name.replace("EVALSHA", "EVAL")} ${pattern}`.trimEnd(),
     mayWrite: !READS.has(name),
   };

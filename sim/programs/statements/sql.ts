@@ -1,5 +1,5 @@
 /** Splits SQL into statements, and names each. It reads only tokens, so it needs no grammar. */
-import { HIDDEN, withoutPasswords } from "../../scenario/index.js";
+import { MASK, withoutSecrets } from "../../secrets/index.js";
 import type { Mask, Statement } from "./protocol.js";
 import { mayWrite } from "./sql-writes.js";
 import { READ_BYTES, shortened, valueText } from "./text.js";
@@ -121,12 +121,12 @@ function partsOf(
       /pass(?:word|wd)$/i.test(tokens[at - 2]?.text ?? "") && tokens[at - 1]?.text === "=";
     if (token.followsSpace) text += " ";
     if ((hidesValues || isPassword) && (token.kind === "string" || index !== undefined))
-      text += `'${HIDDEN}'`;
+      text += `'${MASK}'`;
     else if (index !== undefined) {
       parts.push(text, index);
       text = "";
     } else if (token.kind === "string")
-      text += shortened(withoutPasswords(token.text.slice(0, READ_BYTES))).replace(
+      text += shortened(withoutSecrets(token.text.slice(0, READ_BYTES))).replace(
         /^('.*…)$/s,
         "$1'",
       );

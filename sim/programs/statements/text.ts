@@ -1,7 +1,7 @@
 /** Makes texts and shapes of what the protocols have in common. */
 
 import { isUtf8 } from "node:buffer";
-import { withoutPasswords } from "../../scenario/index.js";
+import { withoutSecrets } from "../../secrets/index.js";
 import type { Mask } from "./protocol.js";
 
 /** So much of a value is read. It is far more than is shown, so that `mask` sees a whole secret. */
@@ -41,7 +41,7 @@ export function isText(bytes: Buffer): boolean {
 export function valueText(bytes: Buffer, mask: Mask): string {
   if (bytes.length <= HEX_BYTES && !isText(bytes) && !/\w{4}/.test(bytes.toString("latin1")))
     return `0x${bytes.toString("hex")}`;
-  return shortened(withoutPasswords(mask(bytes.toString("utf8", 0, READ_BYTES))));
+  return shortened(withoutSecrets(mask(bytes.toString("utf8", 0, READ_BYTES))));
 }
 
 /** A name in camel case has fewer capitals than a random token. */
@@ -65,7 +65,7 @@ const RESP_LENGTHS = /[*$]\d+\r\n/g;
 
 /** Bytes that are not decoded on one line, without the framing of HTTP and Redis. Headers are left out, because they hold tokens. */
 export function gistOf(bytes: Buffer, mask: Mask): string {
-  const text = withoutPasswords(mask(bytes.toString("utf8", 0, READ_BYTES)));
+  const text = withoutSecrets(mask(bytes.toString("utf8", 0, READ_BYTES)));
   const [head = "", request, status] = HTTP.exec(text) ?? [];
   const body = text
     .slice(head.length)

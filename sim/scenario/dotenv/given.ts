@@ -4,7 +4,7 @@
  * The value of a variable, a header or a field of `--setup` is a secret unless it is plainly a setting. Other texts describe the test, such
  * as a request or the line of a Procfile, and must stay readable. In those, a value is a secret only if its name, place or form shows that.
  */
-import { replacePasswords } from "../../../core/view/index.js";
+import { isRandom, replaceSecrets } from "../../secrets/index.js";
 import { keep } from "./kept.js";
 import type { Variables } from "./read.js";
 import { isCommon, OF_SECRET } from "./secrets.js";
@@ -28,7 +28,7 @@ const OF_CREDENTIAL = /(?:authorization|cookie|credentials?|signature|password_?
 /** Such as `lost-write`, `application/json`, `/var/lib/app` or `http://db:5432`. */
 function isSetting(value: string): boolean {
   if (value.length < MASKED_LENGTH_MIN) return true;
-  if (/secret|passw/i.test(value) || replacePasswords(value, () => "") !== value) return false;
+  if (/secret|passw/i.test(value) || replaceSecrets(value, () => "") !== value) return false;
   const words = value.split(/[-_ /.:,@=]+/).filter((word) => word !== "");
   return (
     words.every((word) => PLAIN_WORD.test(word)) &&
@@ -65,13 +65,6 @@ const FIELDS: readonly RegExp[] = [
   /^(AUTH) +(?:\S+ +)?(\S+)$/gi,
 ];
 
-/** A word of a generated token. An id in the form of a UUID is none. */
-const isRandom = (word: string): boolean =>
-  !/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(word) &&
-  word
-    .split(/[_+-]/)
-    .some((part) => part.length >= 12 && /[a-z]/i.test(part) && /\d[a-z]+\d|\d{8}/i.test(part));
-
 function keepIn(text: string, areFieldsGiven = false): string {
   const keptField = (found: string, name: string, value: string): string =>
     isSecret(name, value, areFieldsGiven)
@@ -79,7 +72,7 @@ function keepIn(text: string, areFieldsGiven = false): string {
       : found;
   const named = FIELDS.reduce((each, field) => each.replace(field, keptField), text);
   // A password that repeats its user is a word of any output.
-  const placed = replacePasswords(named, (value) =>
+  const placed = replaceSecrets(named, (value) =>
     mayBeSecret(value) && !text.includes(`//${value}:${value}@`) ? keep("PASSWORD", value) : value,
   );
   if (/^\.{0,2}\//.test(text)) return placed;
@@ -165,7 +158,7 @@ export class StartSecrets {
   /** A word may be a secret because of the program, or of the option before it. */
   words(words: readonly string[]): string[] {
     const found: string[] = [];
-    replacePasswords(words.join(" "), (value) => {
+    replaceSecrets(words.join(" "), (value) => {
       if (mayBeSecret(value)) found.push(value);
       return "";
     });

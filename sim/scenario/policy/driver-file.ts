@@ -5,6 +5,7 @@ import {
   type Parsed,
 } from "../../../core/kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "../../../core/operate/rollout/index.js";
+import { MaskedCommands } from "../../secrets/index.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";
 import { inventoryGroups, resolveDrain, resolveDriverPolicy } from "./driver-policy.js";
@@ -42,6 +43,8 @@ interface DriverPolicyFile {
   /** An `install` without `back`, which patches hosts in place. */
   readonly patch?: string;
   readonly times: PolicyTimes;
+  /** Has the originals of `patch` and of the commands and URLs in `policy`, which are masked there. `commands` are never printed or stored. */
+  readonly masked: MaskedCommands;
 }
 
 export function ignoredKey(source: SourceDocument, path: Path, reason: string): Diagnostic {
@@ -93,11 +96,17 @@ export function drainOf({ source, written }: PolicyDocument): DrainPolicy {
 /** What a file means to a driver, also to one that a plan predicts. */
 export function driverRulesOf(document: PolicyDocument, setting: Setting): DriverPolicyFile {
   const { source, written } = document;
+  const masked = new MaskedCommands();
+  const commands = commandsOf(source, written);
+  // Their output may repeat their secrets.
+  for (const command of Object.values(commands ?? {})) masked.mask(command);
   return {
-    policy: driverPolicyOf(document, setting),
+    policy: driverPolicyOf(document, setting, masked),
     drain: drainOf(document),
-    commands: commandsOf(source, written),
-    ...(written.install !== undefined && written.back === undefined && { patch: written.install }),
+    commands,
+    ...(written.install !== undefined &&
+      written.back === undefined && { patch: masked.mask(written.install) }),
+    masked,
     times: written.times,
   };
 }
@@ -116,7 +125,11 @@ function withUngrouped(hosts: Setting["hosts"]): Setting["hosts"] {
 export const protectedGroups = (hosts: Setting["hosts"]): Map<string, string[]> =>
   inventoryGroups(withUngrouped(hosts));
 
-function driverPolicyOf(document: PolicyDocument, setting: Setting): DriverPolicy {
+function driverPolicyOf(
+  document: PolicyDocument,
+  setting: Setting,
+  masked: MaskedCommands,
+): DriverPolicy {
   const { isInventory, limit, start } = setting;
   const hosts = isInventory ? withUngrouped(setting.hosts) : setting.hosts;
   const { source, written } = document;
@@ -154,6 +167,7 @@ function driverPolicyOf(document: PolicyDocument, setting: Setting): DriverPolic
     inventory: isInventory ? inventoryGroups(hosts) : undefined,
     named,
     start,
+    masked,
   });
 }
 

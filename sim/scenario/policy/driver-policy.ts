@@ -9,6 +9,7 @@ import {
 } from "../../../core/operate/rollout/index.js";
 import { type Group, UTC_TABLE } from "../../../core/rules/policy/index.js";
 import { counted } from "../../../core/text/words/index.js";
+import { MaskedCommands } from "../../secrets/index.js";
 import { writeDuration } from "../values/quantity.js";
 import { checkZone, zoneTable } from "../values/time-zone.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
@@ -31,11 +32,17 @@ export interface RulesContext {
   named(patterns: readonly string[], path: Path): readonly string[];
   /** UTC in µs since 1970. */
   readonly start: Micros;
+  /** Keeps the originals of commands and URLs, for a driver that executes them. */
+  readonly masked?: MaskedCommands;
 }
 
-/** Gives rules their meaning for a driver, whether a policy file or a scenario has them. */
+/** Gives rules their meaning for a driver, whether a policy file or a scenario has them. The secrets of its commands and URLs are masked. */
 export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): DriverPolicy {
-  const { source, pathOf, hosts, named, start } = context;
+  const { source, pathOf, hosts, named, start, masked = new MaskedCommands() } = context;
+  const hookOf = (written: string | { readonly local: string }): Hook =>
+    typeof written === "string"
+      ? { command: masked.mask(written), where: "host" }
+      : { command: masked.mask(written.local), where: "local" };
   const usual = DEFAULT_DRIVER_POLICY;
   const { healthy, timezone, confirm_within: confirmWithin } = rules;
   for (const key of ["max_reboots", "max_updates_per_period"] as const) {
@@ -85,7 +92,9 @@ export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): 
     ),
     zone: (hasZone && timezone ? zoneTable(timezone, start, 366 * DAY) : null) ?? UTC_TABLE,
     keepsQuorum: rules.quorum_gate ?? usual.keepsQuorum,
-    gates: [...gatesOf(source, pathOf("healthy"), healthy), ...gates],
+    gates: [...gatesOf(source, pathOf("healthy"), healthy), ...gates].map((gate) =>
+      maskGate(gate, masked),
+    ),
     healthyFor,
     healthyWithin: healthy?.within ?? usual.healthyWithin,
     ...(healthy?.tries !== undefined && { healthyTries: healthy.tries }),
@@ -98,7 +107,7 @@ export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): 
     poll: usual.poll,
     ...soakOf(rules, context),
     ...(healthy?.ignore && { ignored: healthy.ignore.map(baselineName) }),
-    ...(rules.last !== undefined && { last: rules.last }),
+    ...(rules.last !== undefined && { last: masked.mask(rules.last) }),
     ...(groups.length > 0 && { groups }),
     ...(rules.before && { before: rules.before.map(hookOf) }),
     ...(rules.booted && { booted: rules.booted.map(hookOf) }),
@@ -163,10 +172,10 @@ export function resolveDrain(
   };
 }
 
-const hookOf = (written: string | { readonly local: string }): Hook =>
-  typeof written === "string"
-    ? { command: written, where: "host" }
-    : { command: written.local, where: "local" };
+function maskGate(gate: PolicyGate, masked: MaskedCommands): PolicyGate {
+  if (gate.kind === "command") return { ...gate, command: masked.mask(gate.command) };
+  return gate.kind === "url" ? { ...gate, url: masked.mask(gate.url) } : gate;
+}
 
 /** Returns the groups that have a minimum, and the gates of all. */
 function resolveGroups(

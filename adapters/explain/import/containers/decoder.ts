@@ -1,5 +1,6 @@
 import { DAY } from "../../../../core/kernel/index.js";
 import type { Fields } from "../../../../core/view/index.js";
+import { ContinuedSecrets, MASK, replaceSpans } from "../../../../sim/secrets/index.js";
 import { type Blocks, beginsAsJson, blocksFor, warningsBeforeList } from "./blocks.js";
 import { type Collected, collected } from "./collected.js";
 import { EventTable } from "./events.js";
@@ -50,6 +51,7 @@ export class Decoder {
   /** The reader of a dump's objects, which goes on after the log of each container. */
   #objects: Blocks | null = null;
   readonly #events = new EventTable();
+  readonly #secrets = new ContinuedSecrets();
   readonly #labels = new Labels();
   /** The indentation of the whole file. */
   #margin = "";
@@ -219,6 +221,9 @@ export class Decoder {
     if (message.text.length > MESSAGE_MAX) message.text = message.text.slice(0, MESSAGE_MAX);
     // JSON hides colours from the check of the line.
     message.text = plain(message.text).trimEnd();
+    // Other secrets are masked when a message is quoted. These can be recognised only here, where the messages are in order.
+    const spans = this.#secrets.find(message.text, message.pid || message.program);
+    if (spans.length > 0) message.text = replaceSpans(message.text, spans, () => MASK);
     this.#out.message(message);
   }
 

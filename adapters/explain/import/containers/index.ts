@@ -7,6 +7,7 @@ export { journalEntry } from "./journal.js";
 export { type Logged, readLogger } from "./logger.js";
 export { type Listed, type ListedNode, type ListedPod, listedOf } from "./objects.js";
 export { isGeneralName, isNameOfContent, type Place, placeOf } from "./place.js";
+export { readPrefix } from "./prefix.js";
 export {
   inYear,
   nearestYear,

@@ -1,7 +1,7 @@
 import { errorIn, type Fields, type KnownError, shortened } from "../../../../core/view/index.js";
+import { withoutSecrets } from "../../../../sim/secrets/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Said } from "../program.js";
-import { withoutSecrets } from "../secrets.js";
 
 /** A tally that counts no trouble, such as `0 errors`, `3 passed, 0 failed` or `failed=0`. In `worker 0 failed`, the zero is a name. */
 const NONE = [
@@ -24,10 +24,11 @@ export const TROUBLE = new RegExp(
 /** Longest text that a fact quotes. */
 const QUOTE_MAX = 240;
 
-/** A message in one line, as a fact quotes it. Its secrets go first, since a part of one is not recognised. */
+/** A message in one line, as a fact quotes it. If it is cut or joined, its secrets go first, since they may not be recognised afterwards. */
 export function quoted(text: string): string {
-  const line = text.slice(0, 16_000).replace(/\s+/g, " ").trim();
-  return line.length <= QUOTE_MAX ? line : shortened(withoutSecrets(line), QUOTE_MAX);
+  const isWhole = text.length <= QUOTE_MAX && !text.includes("\n");
+  const masked = isWhole ? text : withoutSecrets(text.slice(0, 16_000));
+  return shortened(masked.replace(/\s+/g, " ").trim(), QUOTE_MAX);
 }
 
 /** The first field of a logger that says why. Those of the journal are in capitals, and a request is a client's text. */

@@ -1,6 +1,5 @@
-/** Finds the passwords, tokens and keys in a line of a log or in a command, by what stands before them or by their form. */
-
-const KEY = `(?:passw(?:or)?d|passphrase|_pass|_pwd|sshpass|cli_auth|secret(?:[-_]?(?:access[-_]?)?key)?|token|api[-_]?key|private[-_]?key|credentials?|authorization|[?&]sig|(?<=-)signature)`;
+/** Finds the secrets that have no name, by their place in a command, a statement of SQL or a URL. */
+import { type Span, spansAfterGroup } from "./span.js";
 
 /** A word of a shell after its opening quote, if it has one. Within JSON, that quote has a backslash. */
 const QUOTE = String.raw`(?:\\?["'])?`;
@@ -47,15 +46,7 @@ const SECRETS: readonly RegExp[] = [
   new RegExp(String.raw`(${BEFORE_LITERAL}\$\w*\$)(?:(?!\$\w*\$).)+`, "gi"),
   /(IDENTIFIED [^;]{1,300}? REPLACE ')[^']+/gi,
   /(IDENTIFIED BY )(?!PASSWORD\b|RANDOM\b|VALUES\b)\w[^\s;"']*/g,
-  new RegExp(String.raw`(${KEY}(?:\\?" ?: ?|=)\\?["'])[^"'\\]+`, "gi"),
-  new RegExp(
-    String.raw`(--(?:[\w-]{0,30}(?:password|token)|requirepass|masterauth) +(?!-)${QUOTE})${WORD}`,
-    "gi",
-  ),
-  new RegExp(
-    String.raw`(${KEY}=|;pwd=|token is (?![a-z]{2,12}(?:[\s,;:"]|\.?$))|password: |(?:token|secret|api-?key): (?=\S{0,99}\d))[^\s"'\\&,]+`,
-    "gi",
-  ),
+  /((?:token|password) is )(?![a-z]{2,12}(?:[\s,;:")]|\.?$))[^\s"'\\&,]+/gi,
   ...CLIENTS.map(
     ([program, before]) => new RegExp(`(${callOf(program)}${before}${QUOTE})${WORD}`, "g"),
   ),
@@ -71,29 +62,23 @@ const SECRETS: readonly RegExp[] = [
   /(\becho ["']?[\w.-]{1,64}:)[^|]{1,256}?(?=["']? ?\| ?(?:sudo )?chpasswd)/g,
   /(--user[= ][^\s:]{1,64}:)[^\s"']+/g,
   // People do not escape an @ in a password, so the last one counts.
-  /(:\/\/[^\s/:"]{0,64}:)[^\s/"]{1,256}(?=@)/g,
+  /(:\/\/[^\s/:"]{0,64}:)[^\s/"]{1,256}(?=@(?!sha256:))/g,
+  // Nor do they escape a slash. A number before one is a port.
+  /(:\/\/[\w.-]{0,64}:)(?!\d{1,5}\W)[^\s"'@]{1,256}(?=@(?!sha256:))/g,
   /(:\/\/)(?=[a-zA-Z_-]{0,99}\d)[\w-]{20,256}(?=:?@)/g,
   /(\w:)[^\s:"']{1,256}(?=@(?:tcp|unix)\()/g,
   /(hooks\.slack\.com\/services\/|discord(?:app)?\.com\/api\/webhooks\/)[\w/-]+/g,
   /(discovery[\w.-]{0,64}(?::\d{1,5})?\/(?:[\w/-]{0,64}\/)?)[0-9a-f-]{32,36}/g,
-  /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^-]*/g,
-  // JSON web tokens, and those of k3s, kubeadm, AWS, GitHub, GitLab and Slack.
-  /(^|[^\w.-])(?:eyJ[\w-]{8,}(?:\.[\w-]*){0,2}|K10[0-9a-f]{64}::[^\s"']+|(?=[a-z]{0,5}\d)[a-z0-9]{6}\.[a-z0-9]{16}(?![\w.-])|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|glpat-|xox[a-z]-)[\w-]{16,})/g,
 ];
 
 /** Most lines have none of these, and one search is much faster than one for each pattern. */
 const HINT = new RegExp(
   [
-    String.raw`${KEY}|Bearer |Basic |identified |;pwd=|--user|--requirepass|--masterauth|@|hooks|discovery|BEGIN |eyJ|K10|\.[a-z0-9]{16}|A[KS]IA|gh[pousr]_|glpat-|xox`,
+    "password|token is |Bearer |Basic |identified |--user|sshpass|chpasswd|@|hooks|discovery",
     `(?:${[...CLIENTS, ...LOGINS].map(([program]) => program).join("|")}) `,
   ].join("|"),
   "i",
 );
 
-/** @param replace - gets each secret, and returns what takes its place. It may get its own result again */
-export function replacePasswords(text: string, replace: (secret: string) => string): string {
-  if (!HINT.test(text)) return text;
-  const replaced = (found: string, before: string): string =>
-    before + replace(found.slice(before.length));
-  return SECRETS.reduce((each, secret) => each.replace(secret, replaced), text);
-}
+export const secretPlaces = (text: string): Span[] =>
+  HINT.test(text) ? spansAfterGroup(SECRETS, text) : [];

@@ -1,7 +1,9 @@
 /** Finds each moment at which a kind of line began or surged, or a writer fell silent, and says how telling it is. */
+
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import type { Entry } from "../entry.js";
 import { isSurge, type Run } from "./runs.js";
+import { endsState, entersBadState } from "./states.js";
 import { CRASH, type Series, WEIGHT_OF_5XX, type Writers, weightOf } from "./templates.js";
 
 export interface Change {
@@ -44,6 +46,8 @@ interface Track {
   readonly weight: number;
   readonly runs: Run[];
   kind: string;
+  /** Its last line began a bad state, and no later line ended it. */
+  leavesBadState?: true;
 }
 
 interface Host {
@@ -90,6 +94,7 @@ export function changesIn(logs: readonly (readonly [string, Writers])[]): {
     isExcerpt: countOf(hosts.flatMap(({ runs }) => runs)) < EXCERPT_LINES,
   };
   joinKinds(tracks);
+  markLastingStates(tracks);
   const changes = [...Map.groupBy(tracks, ({ kind }) => kind).values()].flatMap((peers) =>
     onsetsOf(peers, hosts.length, extent),
   );
@@ -182,6 +187,22 @@ function joinKinds(tracks: readonly Track[]): void {
   }
 }
 
+function markLastingStates(tracks: readonly Track[]): void {
+  for (const own of Map.groupBy(
+    tracks,
+    ({ host, program }) => `${host.name}\n${program}`,
+  ).values()) {
+    for (const track of own) {
+      const last = track.runs.at(-1);
+      if (track.weight === 1 || last === undefined || !entersBadState(last.entry.message)) continue;
+      const isLater = ({ to, entry }: Run): boolean =>
+        to > last.to || (to === last.to && entry.line > last.entry.line);
+      if (!own.some(({ words, runs }) => runs.some(isLater) && endsState(track.words, words)))
+        track.leavesBadState = true;
+    }
+  }
+}
+
 /** Runs with short pauses between them. A surge begins a burst too. */
 function burstsOf(
   runs: readonly Run[],
@@ -240,7 +261,9 @@ function onsetsOf(peers: readonly Track[], hosts: number, extent: Extent): Chang
     const isMany = (isSurprise || isFaster) && (lasts || count >= 10);
     const isHarm = isMany || CRASH.test(run.entry.message);
     const isNews = weight > 1 && sign !== "again" && !isFirst && !isEarly && host.to - to < HOUR;
-    const isUnjudged = isNews && !host.programs.get(program)?.isKnown;
+    // One line is enough for that, however long ago.
+    const isStuck = track.leavesBadState === true && to === track.runs.at(-1)?.to;
+    const isUnjudged = (isNews || isStuck) && !host.programs.get(program)?.isKnown;
     const score =
       weight *
       novelty *
@@ -257,12 +280,12 @@ function onsetsOf(peers: readonly Track[], hosts: number, extent: Extent): Chang
       at,
       to,
       count,
-      score,
+      score: isStuck && isUnjudged ? Math.max(score, weight) : score,
       lasts,
       isEarly,
       isTrouble: weight > 1,
       isUnjudged,
-      isAlarming: isUnjudged && isHarm,
+      isAlarming: isUnjudged && (isHarm || isStuck),
     };
   });
 }

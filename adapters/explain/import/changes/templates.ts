@@ -5,6 +5,7 @@ import { quoted, TROUBLE, withError } from "../programs/said.js";
 import { copied } from "../series.js";
 import { type Life, type Run, Runs } from "./runs.js";
 import { shapeOf, wordsOf } from "./shape.js";
+import { entersBadState } from "./states.js";
 
 /** A message as the table needs it. */
 export interface Line {
@@ -79,9 +80,9 @@ export const templateOf = (message: string): string =>
 export function weightOf({ level, message }: Entry): number {
   if (CRASH.test(message)) return 6;
   if (statusIn(message).startsWith("50")) return WEIGHT_OF_5XX;
-  return (
-    WEIGHTS[level] ?? (level !== "debug" && (TROUBLE.test(message) || HARM.test(message)) ? 2 : 1)
-  );
+  if (level === "debug") return 1;
+  const hasWords = TROUBLE.test(message) || HARM.test(message) || entersBadState(message);
+  return WEIGHTS[level] ?? (hasWords ? 2 : 1);
 }
 
 /** A copy that keeps no block of the file alive. */

@@ -152,3 +152,35 @@ test("a line of stderr stays apart from the parts of a long line of stdout", () 
   );
   expect([...quotes]).toEqual(expect.arrayContaining(["a long line failed", "FATAL no space"]));
 });
+
+const STATES = [
+  ["(VI_1) Entering FAULT STATE", "(VI_1) Entering BACKUP STATE"],
+  ["Server shop/web is DOWN, reason: Layer4", "Server shop/web is UP, reason: Layer4"],
+  [
+    "pool data: state changed from ONLINE to DEGRADED",
+    "pool data: state changed from DEGRADED to ONLINE",
+  ],
+  ["replica east marked as offline", "replica east is back online"],
+] as const;
+
+const LONG_DAY = timer("h1", 10_000);
+
+test.each(STATES)("one line without a level, %s, ends the all-clear for good", (bad) => {
+  const { kind, quoted } = story(
+    ...LONG_DAY,
+    [1_800, "h1", `guard[8]: ${bad}`],
+    [1_900, "h1", "guard[8]: wrote its statistics"],
+  );
+  expect(kind).toBe("unknown");
+  expect(quoted).toContain(bad);
+});
+
+test.each(STATES)("%s is no alarm after %s, unless it comes again", (bad, good) => {
+  const passed: Line[] = [
+    ...LONG_DAY,
+    [1_800, "h1", `guard[8]: ${bad}`],
+    [1_800, "h1", `guard[8]: ${good}`],
+  ];
+  expect(story(...passed).kind).toBe("none");
+  expect(story(...passed, [5_000, "h1", `guard[8]: ${bad}`]).kind).toBe("unknown");
+});

@@ -12,13 +12,16 @@ import {
 } from "yaml";
 import { lineBeyondDepth } from "../../core/models/cloudconfig/index.js";
 import { Field, isObject, type Path } from "./field.js";
+import { refuseInvisible } from "./invisible.js";
 import { offsetOf, startsOfValues } from "./json.js";
 import { findJsonMistake } from "./json-mistake.js";
 import { type Place, type Problems, placeOf, quoted, START } from "./problems.js";
 
 /** Reads JSON or YAML, with any number of documents. Null if the text is neither. */
 export function readDocuments(text: string, problems: Problems): Field[] | null {
-  return /^\s*[[{]/.test(text) ? readJson(text, problems) : readYaml(text, problems);
+  const documents = /^\s*[[{]/.test(text) ? readJson(text, problems) : readYaml(text, problems);
+  const values = (): unknown => documents?.map(({ value }) => value);
+  return refuseInvisible(text, values, problems) ? null : documents;
 }
 
 function readJson(text: string, problems: Problems): Field[] | null {
@@ -114,7 +117,8 @@ function refuseYaml(text: string, error: YAMLError | undefined, problems: Proble
   // Text from web pages has spaces that YAML doesn't know, and the parser complains about something else.
   const space = text.search(/:\u00a0/);
   const offset = space >= 0 ? space + 1 : (error?.pos[0] ?? 0);
-  const mistake = error?.code.toLowerCase().replaceAll("_", " ") ?? "";
+  const isTab = /^ *\t/.test(text.slice(text.lastIndexOf("\n", offset) + 1, offset + 1));
+  const mistake = isTab ? "tab as indent" : (error?.code.toLowerCase().replaceAll("_", " ") ?? "");
   const found = space >= 0 ? "a no-break space" : `a mistake in the syntax (${mistake})`;
   const advice = "Save the output of the command again, without changes.";
   problems.refuse(placeOf(text, offset), "E_YAML_SYNTAX", found, "YAML", advice);

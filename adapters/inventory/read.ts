@@ -16,6 +16,7 @@ import {
 } from "./formats.js";
 import { readHostDocuments, readHostLines } from "./hosts/index.js";
 import { identityDoubts } from "./identity.js";
+import { withoutZeroWidth } from "./invisible.js";
 import { isStreamed, streamObjects } from "./json-stream.js";
 import { isKubernetes, KubernetesReader, withTablePods } from "./kubernetes/index.js";
 import { readLog } from "./log.js";
@@ -195,7 +196,7 @@ type OtherFile = NonNullable<InventoryOptions["workload"]>;
 function readPods({ content, file }: OtherFile, choice: ColumnChoice, all: Problems): PodTable {
   const problems = new Problems(file, all);
   const text = decodeInput(content, problems);
-  return text === null ? NO_PODS : readWorkload(text, choice, problems);
+  return text === null ? NO_PODS : readWorkload(withoutZeroWidth(text), choice, problems);
 }
 
 function readManifest(
@@ -304,7 +305,7 @@ function readRows(text: string, reading: Reading, problems: Problems): Rows | nu
   const format = found === "list-or-csv" ? reading.inDoubt : found;
   switch (format) {
     case "csv":
-      return readHostTable(text, columns, reading.sharesGpus, problems);
+      return readHostTable(withoutZeroWidth(text), columns, reading.sharesGpus, problems);
     case "fleet":
       return readMachineList(text, columns, problems);
     case "list": {

@@ -1,5 +1,6 @@
 import { type AnsibleProject, readAnsible } from "../ansible/index.js";
 import { type Field, isObject } from "../field.js";
+import { refuseInvisibleInLines } from "../invisible.js";
 import { type Problems, START } from "../problems.js";
 import { type Described, describedHosts, plainValues } from "../records.js";
 import type { Rows } from "../rows.js";
@@ -15,7 +16,7 @@ export function readHostLines(
   project?: AnsibleProject,
 ): Rows {
   const groups = new Groups(problems);
-  readLines(text, groups, problems);
+  if (!refuseInvisibleInLines(text, problems)) readLines(text, groups, problems);
   return rowsOf(groups, choice, problems, project);
 }
 

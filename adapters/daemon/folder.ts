@@ -1,7 +1,7 @@
 /** The folder of one copy: its lock, its stored value, and the place of its log. */
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
-import { open, rename } from "node:fs/promises";
+import { open, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { LOCKED, lockFile, syncFolder } from "../files/orlog/index.js";
 import { codeOf, DaemonError, messageOf } from "./error.js";
@@ -69,6 +69,8 @@ export class Folder {
       // Windows cannot open a folder.
       if (process.platform !== "win32") await sync(this.#path);
     } catch (cause) {
+      // The first error is the one to report.
+      await rm(`${file}.new`, { force: true }).catch(() => {});
       const advice = "Check the disk's free space and the folder's permissions";
       throw new DaemonError(`cannot write ${file}: ${messageOf(cause)}. ${advice}`);
     }

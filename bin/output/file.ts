@@ -10,13 +10,18 @@ import {
   openSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { followLinks, writeProblem } from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
+import {
+  forgetTemporary,
+  releaseSignals,
+  removeTemporary,
+  temporary,
+} from "../../sim/cache/index.js";
 import type { Chunk, Output } from "./kinds.js";
 
 /** The status of what a path or a descriptor leads to; null if it is missing or out of reach. */
@@ -59,7 +64,7 @@ interface Draft {
 
 /**
  * Writes files, and returns the first problem or null. No file is replaced before all are complete, so a full disk
- * leaves the old ones as they were.
+ * leaves the old ones as they were. Ctrl+C takes effect afterwards, so that it leaves no partial file.
  */
 export function writeFiles(outputs: readonly Output[]): Diagnostic | null {
   const drafts = new Map<string, Draft>();
@@ -90,6 +95,7 @@ export function writeFiles(outputs: readonly Output[]): Diagnostic | null {
   } finally {
     process.off("exit", close);
     close();
+    void releaseSignals();
   }
 }
 
@@ -122,8 +128,15 @@ function openDraft(path: string, isPrivate: boolean): Draft {
 /** A new file that takes the name, the mode and the owner of the old one. */
 function draftBeside(target: string, old: BigIntStats | null, isPrivate: boolean): Draft {
   const name = `orrery-${process.pid}-${Math.random().toString(36).slice(2)}.partial`;
-  const partial = join(dirname(target), name);
-  const descriptor = openSync(partial, "wx", old === null && !isPrivate ? 0o666 : 0o600);
+  // A signal now waits until the file is in its place, or removed.
+  const partial = temporary(join(dirname(target), name));
+  let descriptor: number;
+  try {
+    descriptor = openSync(partial, "wx", old === null && !isPrivate ? 0o666 : 0o600);
+  } catch (error) {
+    forgetTemporary(partial);
+    throw error;
+  }
   return {
     write: (chunk) => writeFileSync(descriptor, chunk),
     finish() {
@@ -147,7 +160,7 @@ function draftBeside(target: string, old: BigIntStats | null, isPrivate: boolean
     },
     close() {
       closeSync(descriptor);
-      rmSync(partial, { force: true });
+      removeTemporary(partial);
     },
   };
 }

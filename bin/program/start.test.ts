@@ -96,3 +96,11 @@ test("lint tells a compressed file from a damaged one", () => {
   });
   expect(codes).toEqual([0, 1]);
 });
+
+test("a cache that does not fit on the disk leaves no part of itself", () => {
+  const env = { ...process.env, XDG_CACHE_HOME: at("full") };
+  const words = ["-c", 'trap "" XFSZ; ulimit -f 8; exec "$@"', "sh", ...PROGRAM, "lint", unit];
+  const { stdout } = spawnSync("sh", words, { env, encoding: "utf8" });
+  expect(stdout).toContain("Restart");
+  expect(cachesIn(at("full"))).toEqual([]);
+});

@@ -53,9 +53,15 @@ export function writeCache(name: string, { worked, codes }: Cache): void {
     const path = pathOf(name);
     const folder = dirname(path);
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-    // Threads that write at once may mix their bytes, which the checksum then shows.
-    fs.writeFileSync(`${path}.${pid}`, bytes, { mode: 0o600 });
-    fs.renameSync(`${path}.${pid}`, path);
+    const draft = `${path}.${pid}`;
+    try {
+      // Threads that write at once may mix their bytes, which the checksum then shows.
+      fs.writeFileSync(draft, bytes, { mode: 0o600 });
+      fs.renameSync(draft, path);
+    } finally {
+      // A part of it would take the last space of a full disk.
+      fs.rmSync(draft, { force: true });
+    }
     const newestFirst = fs
       .readdirSync(folder)
       .map((each) => ({ path: join(folder, each), at: fs.statSync(join(folder, each)).mtimeMs }))

@@ -1,6 +1,7 @@
 import { closeSync } from "node:fs";
 import { isatty } from "node:tty";
 import { type Diagnostic, formatDiagnostic } from "../../core/kernel/index.js";
+import { releaseSignals } from "../../sim/cache/index.js";
 import { EXIT } from "./exit.js";
 import { Interruption, type OutputLoss } from "./interruption.js";
 
@@ -33,6 +34,13 @@ function closeLostTerminalAtExit(): void {
   });
 }
 
+async function endQuietly(): Promise<void> {
+  await releaseSignals();
+  // Servers listen for the signal themselves.
+  if (process.listenerCount("SIGTERM") > 0) process.kill(process.pid, "SIGTERM");
+  else process.exit();
+}
+
 /**
  * Decides how the program ends when its standard output fails. If the reader has gone (`head`, `less`), a command that
  * can be interrupted is asked to stop, and any other command exits with its usual code. If the output cannot be
@@ -49,9 +57,7 @@ export function endWithOutput(): void {
     isStopping = Interruption.loseOutput(loss);
     if (isStopping) return;
     if (loss !== "closed-pipe") process.exit(EXIT.badInput);
-    // Servers listen for the signal themselves.
-    if (process.listenerCount("SIGTERM") > 0) process.kill(process.pid, "SIGTERM");
-    else process.exit();
+    void endQuietly();
   });
   // There is nowhere left to report it.
   process.stderr.on("error", () => {});

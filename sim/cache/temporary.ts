@@ -40,6 +40,11 @@ export function temporaryFolder(prefix: string): string {
   return temporary(mkdtempSync(prefix));
 }
 
+/** For a path that could not be made. Removing it could fail for the same reason. */
+export function forgetTemporary(path: string): void {
+  paths.delete(path);
+}
+
 export function removeTemporary(path: string): void {
   rmSync(path, { recursive: true, force: true });
   paths.delete(path);

@@ -42,8 +42,13 @@ export class IndexWriter {
     removeAbandoned(path);
     this.#path = path;
     this.#draft = `${path}.${process.pid}.tmp`;
-    if (kept > 0) copyFileSync(path, this.#draft);
-    this.#descriptor = openSync(this.#draft, kept > 0 ? "r+" : "w+", mode);
+    try {
+      if (kept > 0) copyFileSync(path, this.#draft);
+      this.#descriptor = openSync(this.#draft, kept > 0 ? "r+" : "w+", mode);
+    } catch (error) {
+      rmSync(this.#draft, { force: true });
+      throw error;
+    }
     ftruncateSync(this.#descriptor, kept);
     this.#size = kept;
   }
@@ -74,8 +79,9 @@ export class IndexWriter {
     this.#write(Buffer.concat([digestOf(this.#descriptor, this.#size), MARK]));
     // Otherwise a power loss could leave a complete name with missing content.
     fsyncSync(this.#descriptor);
-    closeSync(this.#descriptor);
+    // If this fails, `discard` closes the file.
     renameSync(this.#draft, this.#path);
+    closeSync(this.#descriptor);
   }
 
   /** Removes the unfinished file. */

@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, InvalidArgumentError } from "commander";
 import {
@@ -10,6 +10,7 @@ import { listCluster } from "../../../adapters/inventory/index.js";
 import { DRAIN_PROPERTIES_HELP } from "../../../check/plan/index.js";
 import { DAY, MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
+import { replaceFile } from "../../../sim/cache/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
 import { statusOf } from "../../output/index.js";
 import { Interruption } from "../../terminal/interruption.js";
@@ -107,11 +108,10 @@ function refuseOtherFile(path: string): void {
   refuseIn("--open-until", found, "a new file or that of a gate", "Choose another path.");
 }
 
-/** The rename keeps a probe from reading half a number. */
+/** A probe must not read half a number. */
 function writeOpenUntil(path: string, untilMs: number): void {
   try {
-    writeFileSync(`${path}.new`, `${Math.floor(untilMs / 1_000)}\n`);
-    renameSync(`${path}.new`, path);
+    replaceFile(path, `${Math.floor(untilMs / 1_000)}\n`);
   } catch (error) {
     const found = `${path}, which cannot be written (${(error as NodeJS.ErrnoException).code})`;
     refuseIn("--open-until", found, "a file in a writable folder", "Choose another path.");

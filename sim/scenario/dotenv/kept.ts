@@ -2,11 +2,11 @@
  * The private store. It keeps the secrets that are in no file of variables, such as a value of `--env`, so that a printed command still
  * runs. A reference ends in a hash of its value, so an old command keeps its value after a check with another one.
  */
-import { randomUUID, scryptSync } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { scryptSync } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
-import { cacheFolder } from "../../cache/index.js";
+import { cacheFolder, replaceFile } from "../../cache/index.js";
 import { failedIn } from "../file-error.js";
 import { referenceTo, Secrets } from "./secrets.js";
 
@@ -44,12 +44,7 @@ export function keep(name: string, value: string): string {
     value,
   );
   const path = keptPathOf(key);
-  if (contentOf(path) !== value) {
-    // Another check may read it at any time.
-    const draft = `${path}.${randomUUID()}`;
-    writeFileSync(draft, value, { mode: 0o600 });
-    renameSync(draft, path);
-  }
+  if (contentOf(path) !== value) replaceFile(path, value, 0o600);
   return referenceTo(KEPT, key);
 }
 

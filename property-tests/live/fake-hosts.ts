@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { RemoteShell } from "../../adapters/clients/ssh/index.js";
 import { DrivenHost, type Image } from "../../adapters/twin/steps/index.js";
+import type { MaskedCommands } from "../../sim/secrets/index.js";
 
 // The programs of these systems are scripts here, which do what their manuals say. `$S` holds their state: the version
 // that runs, the deployments in boot order, and the one that is staged.
@@ -22,6 +23,7 @@ slot=$(cat $S/slot)
 export interface Fake {
   readonly image: Image | null;
   readonly commands?: { readonly install: string; readonly back: string; readonly version: string };
+  readonly masked?: MaskedCommands;
   readonly files: Readonly<Record<string, string>>;
   readonly programs: Readonly<Record<string, string>>;
 }
@@ -121,7 +123,7 @@ is-system-running) echo running;; esac`,
 /** A folder that stands for a host. Its programs come first in PATH. */
 export function hostOf(
   folder: string,
-  { image, commands, files, programs }: Fake,
+  { image, commands, masked, files, programs }: Fake,
   name = "h",
   stateDir: string | null = null,
 ) {
@@ -150,6 +152,7 @@ export function hostOf(
   const host = new DrivenHost(name, shell, {
     image,
     commands: commands ?? null,
+    ...(masked && { masked }),
     root,
     stateDir,
     stepTimeoutMs: 10_000,

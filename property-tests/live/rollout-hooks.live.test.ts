@@ -3,16 +3,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Note } from "../../core/operate/rollout/index.js";
+import { MaskedCommands } from "../../sim/secrets/index.js";
 import { FAKES, hostOf } from "./fake-hosts.js";
 
 const FROM = { host: "h", driver: "d1" } as const;
 const TAKE_LOCK = "mkdir -p $S/../run/systemd/inhibit/1";
 
-async function claimed(programs: Readonly<Record<string, string>> = {}) {
+async function claimed(
+  programs: Readonly<Record<string, string>> = {},
+  masked = new MaskedCommands(),
+) {
   const folder = mkdtempSync(join(tmpdir(), "orrery-hooks-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { host, state } = hostOf(folder, {
     ...FAKES.commands,
+    masked,
     programs: { ...FAKES.commands.programs, ...programs },
   });
   await host.perform({
@@ -39,6 +44,19 @@ test("a hook on a host ends at its first line that fails", async () => {
     result: "failed",
     error: "no host h",
   });
+});
+
+test("a hook and a patch run with their secret, and report without it", async () => {
+  const masked = new MaskedCommands();
+  const lb = '[ "$2" != s3cr3t ] || echo "$2 has expired"; exit 1';
+  const { host, run } = await claimed({ lb }, masked);
+  const command = masked.mask("lb --token s3cr3t");
+  const failure = { result: "failed", error: "[secret] has expired" };
+  expect(await run(command)).toMatchObject(failure);
+  const step = { kind: "install", version: "", slot: "", command } as const;
+  expect(
+    await host.perform({ kind: "change", ...FROM, bootId: "b", step, before: null, after: null }),
+  ).toMatchObject(failure);
 });
 
 test("a hook that hangs is killed, and frees the host's lock", { timeout: 60_000 }, async () => {

@@ -70,6 +70,7 @@ Map(2) { 'apiToken' => '«abc»', 'zone' => 'a' }
 { password: { value: '«abc»' } }
 {"body":"{\"client_secret\":\"«a'b\\\"c»\",\"zone\":\"a\"}"}
 {"msg":"{\n  \"password\": \"«a\\\\»\",\n  \"zone\": \"a\"\n}"}
+{"password":"«a\", b»","zone":"a"}
 {b'dbPassword': b'«a\'b»', b'zone': b'a'}
 dict_items([('password', '«abc»'), ('zone', 'a')])
 {'password': '«a »'⏎             '«b»',⏎ 'zone': 'a'}

@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { type AgentStatus, LOGIND } from "../../../core/operate/status/index.js";
-import { type Look, settingsOf, withoutSecrets } from "./look.js";
+import { type Look, quotableMessage, settingsOf } from "./look.js";
 import { isInUse, spanOf, type Unit } from "./units.js";
 
 /** A program that installs updates or reboots, and how to read what it does whenever its unit is active. */
@@ -170,7 +170,7 @@ function zincati(look: Look, unit: Unit): Partial<AgentStatus> {
   const strategy = /^zincati_updates_strategy_mode\{strategy="(\w+)"\} 1/m.exec(metrics)?.[1];
   const isDeadEnd = metric("cincinnati_booted_release_is_deadend") === 1;
   return {
-    state: withoutSecrets(text) || "active",
+    state: quotableMessage(text) || "active",
     reboots: true,
     asksEvery: 10 * MINUTE,
     askedAgo: look.ago(metric("update_agent_last_refresh_timestamp")),

@@ -7,7 +7,7 @@
 
 export { decodeProtobuf } from "./grpc-reply.js";
 export { IS_INHIBITED } from "./inhibitors.js";
-export { withoutSecrets } from "./look.js";
+export { quotableMessage } from "./look.js";
 export { type ReadOptions, readStatus } from "./read.js";
 export { type Reached, readAll } from "./read-all.js";
 export { HostRecorder } from "./recorder.js";

@@ -1,5 +1,5 @@
 /** The locks of systemd-logind that block a shutdown. See org.freedesktop.login1(5). */
-import { type Look, withoutSecrets } from "./look.js";
+import { type Look, quotableMessage } from "./look.js";
 
 /** logind keeps a file for each lock, so most looks need no request. */
 const HAS_LOCKS = '[ -n "$(ls "$R/run/systemd/inhibit" 2>/dev/null)" ]';
@@ -27,6 +27,6 @@ export function inhibitorsOf(look: Look): string[] {
     return [UNLISTED];
   }
   return [...text.matchAll(new RegExp(BLOCKING, "g"))]
-    .map(([, who, , why]) => withoutSecrets(`${who} (${why})`.replace(/\\(["'\\])/g, "$1")))
+    .map(([, who, , why]) => quotableMessage(`${who} (${why})`.replace(/\\(["'\\])/g, "$1")))
     .sort();
 }

@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { UNREAD } from "../../../core/operate/status/index.js";
 import { type Fields, fieldsOf } from "../../../core/view/index.js";
-import { withoutSecrets as maskSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
+import { withoutSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
 
 /** Begins a line that names the next part of the script's output, or gives its exit code. */
 export const MARK = "@orrery";
@@ -93,7 +93,7 @@ export class Look {
     if (code === 127) return `the program for ${name} is missing`;
     if (!this.isRoot && /denied|root|permi/i.test(output)) return "needs root";
     if (code === 0) return `${name} printed an unknown format`;
-    return withoutSecrets(output.split("\n").at(-1) ?? "") || `${name} failed`;
+    return quotableMessage(output.split("\n").at(-1) ?? "") || `${name} failed`;
   }
 
   get isRoot(): boolean {
@@ -122,6 +122,9 @@ export function settingsOf(text: string): ReadonlyMap<string, string> {
 const MESSAGE_MAX = 300;
 
 /** A message of a program, short, and without its secrets. */
-export function withoutSecrets(message: string): string {
-  return maskSecrets(withoutUrlSecrets(message.slice(0, 10 * MESSAGE_MAX))).slice(0, MESSAGE_MAX);
+export function quotableMessage(message: string): string {
+  return withoutSecrets(withoutUrlSecrets(message.slice(0, 10 * MESSAGE_MAX))).slice(
+    0,
+    MESSAGE_MAX,
+  );
 }

@@ -10,7 +10,7 @@ import { agentsOf } from "./agents.js";
 import { baselineOf } from "./baseline.js";
 import { lockOf, memberOf } from "./etcd.js";
 import { inhibitorsOf } from "./inhibitors.js";
-import { Look, withoutSecrets } from "./look.js";
+import { Look, quotableMessage } from "./look.js";
 import { type ScriptOptions, statusScript } from "./script.js";
 import { traceOf } from "./state-folder.js";
 import { SYSTEMS, type SystemStatus } from "./systems/index.js";
@@ -35,7 +35,7 @@ export async function readStatus(
     const status = parseStatus(name, stdout);
     if (status !== null) return { name, status: completed(status, last) };
     const said = (stderr.trim() || stdout.trim()).split("\n").at(-1) ?? "";
-    const reason = stdout.includes("@orrery") ? "its output was cut off" : withoutSecrets(said);
+    const reason = stdout.includes("@orrery") ? "its output was cut off" : quotableMessage(said);
     return { name, status: null, error: `the script gave no status: ${reason || `exit ${code}`}` };
   } catch (error) {
     return { name, status: null, error: error instanceof Error ? error.message : String(error) };

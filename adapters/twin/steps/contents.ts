@@ -4,7 +4,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { resolve } from "node:path";
 import { fieldsOf, listOf, textOf } from "../../../core/view/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
-import { decodeProtobuf, withoutSecrets } from "../status/index.js";
+import { decodeProtobuf, quotableMessage } from "../status/index.js";
 import type { DrivenHost } from "./host.js";
 import type { ImageFile } from "./image.js";
 import { isSquashfs, type ReadAt, squashedFile } from "./squashfs.js";
@@ -112,7 +112,10 @@ function ofInfo(output: string): Contents {
       : textOf(info, "compatible");
     return { kind: "read", version: textOf(info, "version") || null, compatible, parts };
   } catch {
-    return { kind: "unknown", reason: withoutSecrets(lines.at(-1) || "rauc info printed nothing") };
+    return {
+      kind: "unknown",
+      reason: quotableMessage(lines.at(-1) || "rauc info printed nothing"),
+    };
   }
 }
 

@@ -2,13 +2,13 @@ import { type Micros, SECOND, unreachable } from "../../../core/kernel/index.js"
 import type { Gate, GateResult } from "../../../core/operate/rollout/index.js";
 import { listNames } from "../../../core/text/words/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
-import { withoutSecrets } from "../status/index.js";
+import { quotableMessage } from "../status/index.js";
 import { hasTimedOut, limitedScript } from "./limited.js";
 
 /** Names a gate as a policy does. */
 export function gateName({ kind, ...gate }: Gate): string {
   const values: Partial<Record<Gate["kind"], string | number>> = gate;
-  return withoutSecrets(`${kind} ${values[kind]}`);
+  return quotableMessage(`${kind} ${values[kind]}`);
 }
 
 /** A script that fails unless the gate passes, and the words for that. */
@@ -82,7 +82,7 @@ export function gateResult(gate: Gate, code: number, output: string): GateResult
 }
 
 export function gateProblem(gate: Gate, reason: string): string {
-  return withoutSecrets(testOf(gate).problem) + (reason && `: ${withoutSecrets(reason)}`);
+  return quotableMessage(testOf(gate).problem) + (reason && `: ${quotableMessage(reason)}`);
 }
 
 /** `is-active` succeeds if any unit of a pattern is active, so each one's state is read too. */

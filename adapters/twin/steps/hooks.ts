@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import type { HostEffect } from "../../../core/operate/rollout/index.js";
 import { MaskedCommands } from "../../../sim/secrets/index.js";
-import { withoutSecrets } from "../status/index.js";
+import { quotableMessage } from "../status/index.js";
 import { exitingOnTerm, GRACE_MS, timedOut } from "./limited.js";
 
 type HookEffect = HostEffect & { kind: "hook" };
@@ -68,7 +68,7 @@ export function runLocally(
       }
       clearTimeout(timer);
       const said = (): string =>
-        withoutSecrets(masked.maskOutput(output).trim().split("\n").at(-1) ?? "");
+        quotableMessage(masked.maskOutput(output).trim().split("\n").at(-1) ?? "");
       const report = (): void => end(code === 0 ? "" : said() || (signal ?? `exit code ${code}`));
       timer = setTimeout(report, DRAIN_MS);
       child.on("close", report);

@@ -11,7 +11,7 @@ import type {
 import type { AgentStatus, HostStatus } from "../../../core/operate/status/index.js";
 import { MaskedCommands } from "../../../sim/secrets/index.js";
 import { type RemoteShell, SshError } from "../../clients/ssh/index.js";
-import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
+import { parseClaim, parseNote, preamble, quotableMessage, readStatus } from "../status/index.js";
 import { BACKENDS, type Backend } from "./backends.js";
 import { type Commands, commandsBackend, commandsScript, withCommands } from "./commands.js";
 import { inTermsOf, withDigests } from "./digests.js";
@@ -298,5 +298,5 @@ function lineOf(output: string, key: string): string | undefined {
 function errorIn(output: string): string {
   const lines = output.trim().split("\n");
   const own = lines.find((line) => line.startsWith("LastError: "))?.slice("LastError: ".length);
-  return withoutSecrets(own ?? lines.at(-1) ?? "");
+  return quotableMessage(own ?? lines.at(-1) ?? "");
 }

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { fieldsOf, isFields, listOf, textOf } from "../../../core/view/index.js";
 import { type RemoteShell, SshError, shellWord } from "../../clients/ssh/index.js";
-import { withoutSecrets } from "../status/index.js";
+import { quotableMessage } from "../status/index.js";
 import { labelOf, TRANSPORT, versionWith } from "./digests.js";
 import type { Pin } from "./image.js";
 
@@ -32,7 +32,7 @@ skopeo inspect ${flag} ${shellWord(`docker://${name}`)}`;
     });
     if (code === 0) return { text: stdout, fields: fieldsOf(JSON.parse(stdout)) };
     const said = stderr.trim().split("\n").at(-1) ?? "";
-    return withoutSecrets(/ msg="(.*)"/.exec(said)?.[1]?.replaceAll('\\"', '"') ?? said);
+    return quotableMessage(/ msg="(.*)"/.exec(said)?.[1]?.replaceAll('\\"', '"') ?? said);
   } catch (error) {
     if (error instanceof SyntaxError) return "skopeo printed no JSON";
     if (error instanceof SshError) return error.message;

@@ -1,5 +1,5 @@
 import { armedSlot, type SlotStatus } from "../../../../core/operate/status/index.js";
-import { withoutSecrets } from "../look.js";
+import { quotableMessage } from "../look.js";
 import { type System, withoutSlots } from "./system.js";
 
 const BUSY = /_(?:UPDATE_AVAILABLE|DOWNLOADING|VERIFYING|FINALIZING)$/;
@@ -16,7 +16,7 @@ function lastError(journal: string): string {
   const end = lines.findLastIndex((line) => isEnd(line) && !line.includes("Error event sent"));
   if (!lines[end]?.includes("Update failed")) return "";
   const start = lines.slice(0, end).findLastIndex(isEnd) + 1;
-  return withoutSecrets(lines[start] ?? "");
+  return quotableMessage(lines[start] ?? "");
 }
 
 /** Flatcar and Container Linux. Of update.conf only chosen keys are read, because it may hold a password. */

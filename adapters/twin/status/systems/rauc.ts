@@ -1,7 +1,7 @@
 import { armedSlot, type SlotStatus } from "../../../../core/operate/status/index.js";
 import { isNewer } from "../../../../core/rules/policy/index.js";
 import { type Fields, fieldsOf, listOf, textOf } from "../../../../core/view/index.js";
-import { type Look, withoutSecrets } from "../look.js";
+import { type Look, quotableMessage } from "../look.js";
 import { type System, withoutSlots } from "./system.js";
 
 /** RAUC 1.8 and later. */
@@ -17,7 +17,7 @@ journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE
       ([, value = ""]) => value.replace(/\\(["'\\])/g, "$1"),
     );
     const isInstalling = operation === "installing";
-    const service = { isInstalling, installError: isInstalling ? "" : withoutSecrets(error) };
+    const service = { isInstalling, installError: isInstalling ? "" : quotableMessage(error) };
     const status = look.json("rauc");
     // The service refuses other calls while it installs.
     if (status === null && isInstalling) return { slots: [], needsReboot: false, ...service };

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { scratch } from "../testing/program.js";
+import { orrery, scratch } from "../testing/program.js";
 import { leaksIn } from "../testing/secrets.js";
 import { shellIn } from "../testing/shell.js";
 
@@ -158,3 +158,19 @@ test.skipIf(process.platform === "win32")(
     expect(new Set(modes)).toEqual(new Set([0o600]));
   },
 );
+
+test("a password that a server prints is masked by its name, although no option has given it", async () => {
+  mkdirSync(at("own"));
+  file(
+    "own/server.mjs",
+    `console.error("cannot connect", { user: "shop", dbPassword: "planted-own" });
+throw new Error("login failed for " + JSON.stringify({ token: "planted-own" }));`,
+  );
+  file("own/Procfile", "store: node server.mjs\n");
+  const requests = ["--write", "PUT /{key} {value}", "--read", "GET /{key}"];
+  const servers = ["--procfile", at("own/Procfile"), "--ports", "5000", ...requests];
+  const { out, err } = await orrery("run", ...servers, "-q", "--out", at("own.orlog"));
+  const log = readFileSync(at("own.orlog"), "utf8");
+  expect(log).toContain("{ user: 'shop', dbPassword: '[secret]' }");
+  expect(out + err + log).not.toContain("planted-own");
+});

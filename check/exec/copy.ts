@@ -1,4 +1,5 @@
 import { parseJson } from "../../core/kernel/index.js";
+import { withoutSecrets } from "../../sim/secrets/index.js";
 import type { Line } from "./line.js";
 import { type End, LINE_MAX, type ProcessGroup, type ProcessGroups } from "./processes.js";
 
@@ -95,7 +96,7 @@ export class Copy {
       this.#onFact("program.said", claim);
       return;
     }
-    const short = text.slice(0, PRINTED_MAX);
+    const short = withoutSecrets(text).slice(0, PRINTED_MAX);
     if (this.lastLines.push(short) > LAST_LINES) this.lastLines.shift();
     if (++this.#printed <= PRINTED_LINES_MAX)
       this.#onFact("program.printed", { stream, text: short });

@@ -16,6 +16,7 @@ import {
   versionOn,
   withRealPwd,
 } from "../../scenario/index.js";
+import { withoutSecrets } from "../../secrets/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../simulation/index.js";
 import type { Clock } from "../../world/index.js";
 import { NO_SITE, type Site, tellingFrames } from "./frames.js";
@@ -376,8 +377,11 @@ export class SimulatedProcess implements Process {
   #record(kind: string, data: Readonly<Record<string, unknown>>): void {
     const fact: Record<string, unknown> = { unit: this.unit, pid: this.pid, ...data };
     // Many servers print their settings when they start or fail.
-    if (typeof fact.text === "string") fact.text = this.#secrets.mask(fact.text);
-    if (typeof fact.error === "string") fact.error = this.#secrets.mask(fact.error);
+    for (const field of ["text", "error"]) {
+      const text = fact[field];
+      // Known values come first, because their references say which secret it was.
+      if (typeof text === "string") fact[field] = withoutSecrets(this.#secrets.mask(text));
+    }
     this.run.record(this.host, kind, fact);
   }
 

@@ -56,8 +56,12 @@ export const HOST_SENTENCES: Readonly<
     if (!isLost) return ["Has not checked for a day or more, so its state is unknown"];
     if (!updateInProgress)
       return [`Fell silent after its update to ${version}, so its state is unknown`];
+    const isMissing = rolloutOf(moment.state, scope)?.missing?.hosts.includes(scope.instance.host);
+    const place = isMissing
+      ? "it keeps its place until it returns or is forgotten"
+      : "its place is free";
     return [
-      `${stageText(moment, scope)}; it has been silent for more than ${exactDuration(scope.group.policy.updateTimeout)}, so its result is unknown and its place is free`,
+      `${stageText(moment, scope)}; it has been silent for more than ${exactDuration(scope.group.policy.updateTimeout)}, so its result is unknown and ${place}`,
     ];
   },
   waiting: pending,

@@ -8,16 +8,19 @@ import {
   wavesSince,
 } from "../models/update/index.js";
 import {
+  type AppScope,
   comparisonText,
   earlierStages,
   evidenceOf,
   type GroupScope,
   type HaltReason,
   holdOf,
+  hostNames,
   lostNodes,
   lostNodesText,
   type Rollout,
   type RolloutStatus,
+  silentHosts,
   soakOf,
   standingOf,
 } from "../operate/update-server/index.js";
@@ -58,9 +61,9 @@ const SENTENCES: Readonly<
       ? [
           `No host has got further for ${minutesText(moment.now - scope.rollout.progressAt)}`,
           tally(scope),
-          stallAdvice(moment, scope),
+          missingText(scope) ?? stallAdvice(moment, scope),
         ]
-      : [tally(scope), waitText(moment, scope)],
+      : [tally(scope), waitText(moment, scope), missingText(scope)],
   paused: (_, scope) => [
     scope.group.policy.updatesEnabled
       ? "Paused, so no further host gets the release"
@@ -68,10 +71,10 @@ const SENTENCES: Readonly<
     tally(scope),
     "Resume or abort it",
   ],
-  halted: (_, scope) => [
+  halted: (moment, scope) => [
     `Halted, because ${lossesText(scope.rollout) ?? HALTS[scope.rollout.haltReason ?? "failures"]}`,
     tally(scope),
-    `Look at ${suspects(scope)}; then abort the release, or resume it if it is not at fault`,
+    `Look at ${suspects(moment, scope)}; then abort the release, or resume it if it is not at fault`,
   ],
   done: (_, scope) => [scope.rollout.isCurrent ? tally(scope) : `Done ${pastTally(scope)}`],
   aborted(_, scope) {
@@ -104,12 +107,28 @@ export function lossesText({ haltReason, comparison }: Rollout): string | null {
   return haltReason === "silent" && comparison?.updated.lost ? comparisonText(comparison) : null;
 }
 
-function suspects({ records, rollout: { version, haltReason } }: RolloutScope): string {
+/** Null unless the group has missing hosts. */
+function missingText(scope: RolloutScope): string | null {
+  const { hosts = [] } = scope.rollout.missing ?? {};
+  if (hosts.length === 0) return null;
+  const them = plural(hosts.length, "it", "them");
+  return `The rollout cannot end without ${hostNames(scope, hosts)}, which took the release and fell silent. Abort the release if it is at fault, and otherwise bring ${them} back or forget ${them}`;
+}
+
+/** Such as "the silent hosts (a and b)". */
+export function silentHostsText(moment: Moment, scope: AppScope, version: string): string {
+  const silent = silentHosts(moment, scope, version);
+  return `the silent hosts${silent.length > 0 ? ` (${hostNames(scope, silent)})` : ""}`;
+}
+
+function suspects(moment: Moment, scope: RolloutScope): string {
+  const { records } = scope;
+  const { version, haltReason } = scope.rollout;
   if (haltReason === "other-group")
     return `the hosts of ${records.stops?.get(version)?.group || "that group"}`;
   if (haltReason === "downloads") return "the payload's URL and its server";
   if (haltReason === "nodes") return "those nodes";
-  if (haltReason === "silent") return "the silent hosts";
+  if (haltReason === "silent") return silentHostsText(moment, scope, version);
   return haltReason === "timed-out" ? "the updating hosts" : "the failed hosts";
 }
 

@@ -295,3 +295,17 @@ test("pauses move only the waves that have not opened", () => {
   const hours = rollout()?.waves.map(({ opensAt }) => ((opensAt ?? NaN) - EPOCH) / HOUR);
   expect(hours).toEqual([0, 11, 22]);
 });
+
+test("a missing host is named, and has one count from its timeout on", () => {
+  const { step, wait, host, rollout } = service();
+  wait(3 * HOUR);
+  step(omaha("a", "1.0.0"), omaha("a", "1.0.0", INSTALLED));
+  wait(30 * MINUTE);
+  step(omaha("b", "1.0.0"), omaha("b", "2.0.0"));
+  wait(31 * MINUTE);
+  expect(rollout()).toMatchObject({
+    sentence: expect.stringMatching(/1 is silent\. The rollout cannot end without a, which took/),
+    comparison: { updated: { hosts: 2, lost: 0, overdue: 1 } },
+  });
+  expect(host("a")?.sentence).toContain("it keeps its place until it returns or is forgotten");
+});

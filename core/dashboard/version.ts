@@ -14,7 +14,7 @@ import {
 import { compareNames, counted, formatCount, listNames, plural } from "../view/index.js";
 import { failuresOf } from "./failures.js";
 import type { Counts, Failures, StagedRollout, VersionView } from "./overview.js";
-import { lossesText } from "./rollout-sentence.js";
+import { lossesText, silentHostsText } from "./rollout-sentence.js";
 import { noHosts, rolloutSummary } from "./rollouts.js";
 
 /** A release that is not stopped has the first of these that one of its rollouts has. */
@@ -36,7 +36,8 @@ export function versionView(
   const moment = { state, now, epoch };
   const surveys = surveyOf(state.service, scope.app, now);
   const scopes = rolloutScopes(state, scope, version);
-  const [losses] = scopes.flatMap(({ rollout }) => lossesText(rollout) ?? []);
+  const [lost] = scopes.flatMap(({ rollout }) => lossesText(rollout) ?? []);
+  const losses = lost && `${lost}. Look at ${silentHostsText(moment, scope, version)}`;
   const [comparison] = scopes.flatMap(({ rollout }) => rollout.comparison ?? []);
   const rollouts = scopes
     .map((each): StagedRollout => {

@@ -219,6 +219,7 @@ const WAITS: Readonly<Record<HostWait, PlannedWait>> = {
   soaking: "soak",
   "node-awaited": "soak",
   "slow-start": "soak",
+  "hosts-missing": "cap",
   soak: "soak",
   install: "install",
   window: "window",

@@ -115,12 +115,13 @@ export async function caseOf(
   for (const each of app.instances.values()) if (each.groupId === groupId) members.push(each);
   const offered = targetOf(app, group)?.version;
   let version = question.version ?? offered ?? NEXT_VERSION;
-  let hosts = await hostsOf(service, app, group, members, version, now);
+  const rollout = state.rollouts.get(record.rollout ?? 0);
+  const missing = new Set(rollout?.version === version ? rollout.missing?.hosts : []);
+  let hosts = await hostsOf(service, app, group, members, missing, version, now);
   if (question.version === undefined && hosts.counts.needing === 0) {
     version = NEXT_VERSION;
-    hosts = await hostsOf(service, app, group, members, version, now);
+    hosts = await hostsOf(service, app, group, members, new Set(), version, now);
   }
-  const rollout = state.rollouts.get(record.rollout ?? 0);
   const { present, stopped, ...progress } = progressOf(app, group, rollout, version, now);
   const { install, reboot, sources } = durationsOf(record.observed, assume, app.dialect, habits);
   const { counts, ...columns } = hosts;
@@ -206,6 +207,7 @@ async function hostsOf(
   app: Application,
   group: Group,
   members: readonly Instance[],
+  missing: ReadonlySet<string>,
   version: string,
   now: Micros,
 ): Promise<Columns & { readonly counts: HostCounts }> {
@@ -224,7 +226,8 @@ async function hostsOf(
     const { host, lastCheck, lastGranted, lastUpdateVersion, updateInProgress } = instance;
     const isSilent = now - lastCheck >= DAY || instance.isLost === true;
     if (isSilent) counts.silent++;
-    if (isSilent && !(isFixed && updateInProgress && !instance.isLost)) return;
+    const keepsPlace = isFixed && updateInProgress && (!instance.isLost || missing.has(host));
+    if (isSilent && !keepsPlace) return;
     checked[i] = Math.min(0, lastCheck - now);
     if (lastUpdateVersion !== null) granted[i] = Math.min(0, lastGranted - now);
     const hasEnded = lastUpdateVersion === version && !updateInProgress;

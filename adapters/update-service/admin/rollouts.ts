@@ -61,6 +61,7 @@ export function rolloutJson(state: ServerState, rollout: Rollout): Json {
     status_ts: utcOf(state, rollout.statusAt),
     halt_reason: rollout.haltReason,
     stalled: rollout.isStalled,
+    missing_hosts: rollout.missing?.hosts ?? [],
     hosts: at === undefined ? null : hosts,
     comparison: rollout.comparison ? comparisonJson(rollout.comparison) : null,
     actions: actionsOf(rollout),
@@ -69,7 +70,7 @@ export function rolloutJson(state: ServerState, rollout: Rollout): Json {
 
 function comparisonJson(comparison: Comparison): Json {
   const sides = ({ updated, others }: Pick<Comparison, "updated" | "others">): Json => ({
-    updated: { hosts: updated.hosts, silent: updated.lost },
+    updated: { hosts: updated.hosts, silent: updated.lost + (updated.overdue ?? 0) },
     others: { hosts: others.hosts, silent: others.lost },
   });
   return {

@@ -16,6 +16,11 @@ export function withHalt(policy: NebraskaPolicy): NebraskaPolicy {
   return Object.keys(policy.halt ?? {}).length > 0 ? policy : { ...policy, halt: DEFAULT_HALT };
 }
 
+/** How many hosts a release may cost, by failure or silence, before it has worked on more. */
+export function lossLimit({ halt }: NebraskaPolicy): number {
+  return halt?.silent ?? Math.max(DEFAULT_HALT.failures, halt?.failures ?? 0);
+}
+
 /**
  * One host first, and after its soak time two at a time. The second failure halts a rollout.
  * A dead host is missed only after two hours, in which a release without a soak time reaches all of a small fleet.

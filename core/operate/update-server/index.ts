@@ -51,6 +51,7 @@ export type {
   ServerFact,
   ServerStimulus,
 } from "./messages.js";
+export { hostNames, silentHosts } from "./missing.js";
 export { earlierStages, evidenceOf, holdOf, trierLimit } from "./promotion.js";
 export {
   dueResidents,

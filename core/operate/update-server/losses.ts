@@ -12,8 +12,8 @@ import {
   lossText,
   WATCHED_FOR,
 } from "./control-group/index.js";
-import { soakOf } from "./defaults.js";
-import { killsPlatform, lossLimit, outcomesOf, triersWith } from "./promotion.js";
+import { lossLimit, soakOf } from "./defaults.js";
+import { killsPlatform, outcomesOf, triersWith } from "./promotion.js";
 import { haltingNodes, lostNodesText } from "./readiness/index.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
@@ -58,10 +58,9 @@ export function judgeByControlGroup(step: Step, inApp: AppScope): void {
         (scope) => excess >= haltingLosses(scope.group.policy) || hasLostMost(scope, comparison),
       )
       .sort((a, b) => lost(b) - lost(a));
+    if (comparison.updated.lost > 0) markLost(step, inApp, version);
     if (blamed !== undefined && decided === undefined && !inApp.records.stops?.has(version))
       halted(step, blamed, "silent", comparisonText(comparison));
-    if (rollouts.some(({ rollout }) => rollout.haltReason === "silent"))
-      markLost(step, inApp, version);
   }
 }
 
@@ -76,7 +75,7 @@ function hasLostMost(scope: RolloutScope, comparison: Comparison): boolean {
   );
 }
 
-/** The hosts for whose loss a release has halted must not show as done. */
+/** The hosts that the comparison counts as lost must not show as done. */
 function markLost(step: Step, { app, records }: AppScope, version: string): void {
   for (const instance of app.instances.values()) {
     if (instance.version !== version || instance.updateInProgress) continue;

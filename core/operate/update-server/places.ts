@@ -5,11 +5,13 @@ import { silenceOf } from "./silence.js";
 import { type AppScope, type GroupScope, groupScopes, type Step } from "./step.js";
 
 /**
- * Frees the places of hosts that have been silent for the update timeout. Without safe mode, a host that only waits for its reboot
- * frees its place one timeout after its grant, as in Nebraska, if the payload has worked. Any other that still reports keeps it.
+ * Ends the count of hosts as updating when they have been silent for the update timeout. `missing.ts` then decides whether their
+ * places are free. Without safe mode, a host that only waits for its reboot frees its place one timeout after its grant, as in
+ * Nebraska, if the payload has worked. Any other that still reports keeps it. Returns whether a host has newly fallen silent.
  */
-export function freePlaces({ state, now }: Step, inApp: AppScope): void {
+export function watchPlaces({ state, now }: Step, inApp: AppScope): boolean {
   const { app, records } = inApp;
+  let hasNewSilence = false;
   for (const host of records.yielded ?? [])
     if (!hasYielded(inApp, host)) records.yielded?.delete(host);
   if (records.yielded?.size === 0) delete records.yielded;
@@ -21,11 +23,13 @@ export function freePlaces({ state, now }: Step, inApp: AppScope): void {
     const { safeMode, updateTimeout } = scope.group.policy;
     const { host, status, lastGranted, lastUpdateVersion, awaitsReboot } = instance;
     const waits = !safeMode && status === "Installed" && now - lastGranted > updateTimeout;
-    if (silenceOf(state, records.hosts.get(host)?.heardAt ?? now, now) > updateTimeout)
+    if (silenceOf(state, records.hosts.get(host)?.heardAt ?? now, now) > updateTimeout) {
       giveUp(state.service, app, instance, "isLost", now);
-    else if (waits && !awaitsReboot && hasPayloadWorked(scope, lastUpdateVersion ?? ""))
+      hasNewSilence = true;
+    } else if (waits && !awaitsReboot && hasPayloadWorked(scope, lastUpdateVersion ?? ""))
       giveUp(state.service, app, instance, "awaitsReboot", now);
   }
+  return hasNewSilence;
 }
 
 export interface KnownHost {

@@ -14,7 +14,8 @@ import {
   updateStats,
 } from "../../models/update/index.js";
 import { loopsSinceUpdate } from "./control-group/index.js";
-import { DEFAULT_HALT, soakOf } from "./defaults.js";
+import { DEFAULT_HALT, lossLimit, soakOf } from "./defaults.js";
+import { awaitsMissingHosts } from "./missing.js";
 import { nodeHold, nodeStanding } from "./readiness/index.js";
 import { CHECK_ROUND, isGone } from "./silence.js";
 import { awaitsSurvivors } from "./slow-start.js";
@@ -78,11 +79,6 @@ export function triersWith(scope: GroupScope, version: string): Group[] {
   return hasWorkedIn(all, version) ? groupsFor(scope, archOf(scope, scope.group.channelId)) : all;
 }
 
-/** How many hosts a release may cost, by failure or silence, before it has worked on more. */
-export function lossLimit({ halt }: NebraskaPolicy): number {
-  return halt?.silent ?? Math.max(DEFAULT_HALT.failures, halt?.failures ?? 0);
-}
-
 /** Whether a payload that works elsewhere has worked on no host of a platform, and has lost enough of them for a halt. */
 export function killsPlatform(scope: GroupScope, version: string, platform = ""): boolean {
   if (platform === "") return false;
@@ -133,6 +129,7 @@ export function holdOf(
   const rollout = rolloutOf(state, scope);
   if (rollout?.version === target.version) {
     if (earlierStages(state, { ...scope, rollout }).length > 0) return "earlier-stage";
+    if (awaitsMissingHosts({ state, now }, { ...scope, rollout }, host)) return "hosts-missing";
     if (awaitsSoak(state, { ...scope, rollout }, host, now)) return "soaking";
     if (awaitsSurvivors({ ...scope, rollout }, host)) return "slow-start";
   }
@@ -318,6 +315,6 @@ export function promote({ now }: Step, { group, rollout }: RolloutScope, evidenc
   const turn = hasWorked ? firstTurn : Math.min(firstTurn, yieldedTurn);
   if (soak > 0 && (hasWorked || (isEmpty && pending > 0 && waves !== undefined)))
     rollout.openTurn = Math.max(rollout.openTurn ?? 0, turn);
-  if (stage !== undefined && (hasWorked || isEmpty) && isThrough(evidence))
+  if (stage !== undefined && (hasWorked || isEmpty) && isThrough(evidence) && !rollout.missing)
     rollout.hasPassed = true;
 }

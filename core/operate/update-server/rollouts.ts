@@ -8,6 +8,7 @@ import {
 } from "../../models/update/index.js";
 import type { RolloutAction } from "./change.js";
 import { soakOf } from "./defaults.js";
+import { hostNames, noteMissingHosts, silentHosts } from "./missing.js";
 import { earlierStages, evidenceOf, isComplete, promote } from "./promotion.js";
 import { awaitsWindow } from "./reboot-alarms.js";
 import { CHECK_ROUND } from "./silence.js";
@@ -246,7 +247,16 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason, eviden
     rollout.isAlsoPaused = true;
   }
   rollout.haltReason = reason;
-  report(step, scope, rollout, "halted", null, evidence);
+  const isUnnamed = reason === "silent" && step.decided === undefined;
+  const named = isUnnamed ? withSilentHosts(step, { ...scope, rollout }, evidence) : evidence;
+  report(step, scope, rollout, "halted", null, named);
+}
+
+function withSilentHosts(step: Step, scope: RolloutScope, evidence?: string): string | undefined {
+  const silent = silentHosts(step, scope, scope.rollout.version);
+  if (silent.length === 0) return evidence;
+  const names = `${hostNames(scope, silent)} took the release and fell silent`;
+  return evidence === undefined ? names : `${evidence}; ${names}`;
 }
 
 /**
@@ -275,6 +285,7 @@ export function recordProgress({ state, now }: Step, scope: AppScope): void {
 /** Records the progress of an application's rollouts, and notices those that go on, are done or have stalled. */
 export function watchRollouts(step: Step, scope: AppScope): void {
   recordProgress(step, scope);
+  noteMissingHosts(step, scope);
   if (step.decided !== undefined) return;
   for (const each of rolloutScopes(step.state, scope)) {
     const { group, rollout } = each;
@@ -296,10 +307,10 @@ function watch(step: Step, scope: RolloutScope): void {
   // Hosts that sleep, or were replaced before their turn, only delay the end.
   const awaitsAbsent =
     evidence.pending + evidence.failed === 0 && evidence.absent + evidence.lost < evidence.good;
-  if (isComplete(evidence) && hasHeardAll) report(step, scope, rollout, "done", null);
+  const isMissed = rollout.missing !== undefined;
+  if (isComplete(evidence) && hasHeardAll && !isMissed) report(step, scope, rollout, "done", null);
   else if (
-    hasNoWork ||
-    awaitsAbsent ||
+    ((hasNoWork || awaitsAbsent) && !isMissed) ||
     awaitsWindow(state, scope) ||
     earlierStages(state, scope).length > 0
   )
@@ -340,6 +351,7 @@ export function report(
 ): void {
   rollout.isStalled = event === "stalled";
   if (event !== "halted") delete rollout.isAlsoPaused;
+  if (event === "done" || event === "aborted" || event === "replaced") delete rollout.missing;
   if (event !== "stalled") {
     rollout.status = event === "started" || event === "resumed" ? "running" : event;
     rollout.statusAt = step.now;

@@ -242,12 +242,26 @@ export interface Rollout {
   hasPassed?: true;
   /** With a slow start: how many more hosts may begin. */
   room?: number;
+  /** Absent unless it has missing hosts, or waits for those of other groups. */
+  missing?: MissingHosts;
   /** The latest one. It is the same for all rollouts of the release. */
   comparison?: Comparison;
 }
 
+/** The hosts of a rollout that took its release and have not been heard of. See `missing.ts`. */
+export interface MissingHosts {
+  readonly hosts: readonly string[];
+  /** So many of them were still updating, and keep their places. */
+  readonly places: number;
+  /** Those of all groups are so many that no host may begin. */
+  readonly isHeld: boolean;
+}
+
 /** So many of some hosts have fallen silent, or keep rebooting. */
-export type SilentHosts = Readonly<Record<"hosts" | "lost", number>>;
+export interface SilentHosts extends Readonly<Record<"hosts" | "lost", number>> {
+  /** So many more are past their update timeout, but have not been silent long enough for a loss. Absent if none is. */
+  readonly overdue?: number;
+}
 
 /** So many hosts fell silent within a time at risk, which is summed over the hosts. */
 export type Losses = Readonly<Record<"lost" | "minutes", number>>;
@@ -264,6 +278,8 @@ export interface Comparison extends Readonly<Record<"updated" | "others", Silent
   })[];
   /** The losses without the release, also before its rollouts. */
   readonly usual: Losses;
+  /** The time at risk of the updates themselves, as if at the usual rate. Older snapshots lack it. */
+  readonly updateMinutes?: number;
 }
 
 /** Where a host stands with the release of its group. A `silent` host has not been heard of for a day, or has lost its place. */

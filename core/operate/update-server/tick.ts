@@ -2,8 +2,9 @@ import { DAY, MINUTE, type Micros } from "../../kernel/index.js";
 import { checkHalt, type ServiceFact } from "../../models/update/index.js";
 import { follow, forgetHosts } from "./hosts.js";
 import { judgeByControlGroup, judgeSilence } from "./losses.js";
-import { freePlaces } from "./places.js";
-import { watchRollouts } from "./rollouts.js";
+import { haltingRollouts } from "./missing.js";
+import { watchPlaces } from "./places.js";
+import { halted, watchRollouts } from "./rollouts.js";
 import { CHECK_ROUND, MISSED_AFTER } from "./silence.js";
 import { type AppScope, appScopes, isFixed, type Step } from "./step.js";
 import { obeyStops, reviewHalts } from "./stops.js";
@@ -25,9 +26,9 @@ export function tick(step: Step): void {
   state.tickedAt = now;
   for (const [key, { at }] of state.strays) if (now - at > DAY) state.strays.delete(key);
   for (const scope of appScopes(state)) {
-    if (isFixed(state)) freePlaces(step, scope);
+    const hasNewSilence = isFixed(state) && watchPlaces(step, scope);
     reviewHalts(step, scope);
-    if (compares) judgeByControlGroup(step, scope);
+    if (compares || hasNewSilence) judgeByControlGroup(step, scope);
     if (step.decided === undefined) checkHalts(step, scope);
     expire(step, scope);
     watchRollouts(step, scope);
@@ -42,6 +43,8 @@ function checkHalts(step: Step, scope: AppScope): void {
   }
   if (isFixed(step.state)) judgeSilence(step, scope);
   follow(step, scope, facts);
+  // A halt of the model comes first, because it has the operator's own rule as its reason.
+  for (const blamed of haltingRollouts(step, scope)) halted(step, blamed, "silent");
   obeyStops(step, scope, "");
 }
 

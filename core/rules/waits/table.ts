@@ -126,6 +126,10 @@ export const DENIALS = {
   },
   soaking: { why: "earlier hosts have not run the release for the soak time yet" },
   "slow-start": { why: "the slow start waits until earlier hosts have survived the release" },
+  "hosts-missing": {
+    why: "hosts that took the release and fell silent keep their places",
+    next: "Bring them back, or forget them if they are gone for another reason.",
+  },
   "payload-unusable": {
     why: "the files of the release are missing or unusable",
     next: "The service's overview names them.",

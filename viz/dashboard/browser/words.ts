@@ -65,7 +65,7 @@ const everyGroup = (groups: readonly string[]): string =>
 
 /** The consequences of a resume after a halt. */
 export const resumeText = (version: string, groups: readonly string[]): string =>
-  `The halt and its resume apply to ${everyGroup(groups)}. More hosts get ${version}, and failures are counted from zero.`;
+  `The halt and its resume apply to ${everyGroup(groups)}. More hosts get ${version}, silent hosts give up their places, and failures are counted from zero.`;
 
 export const abortText = (version: string, groups: readonly string[]): string =>
   `An abort applies to ${everyGroup(groups)}. No further host gets ${version}, and hosts that have installed it keep it. An aborted rollout cannot be resumed.`;

@@ -26,6 +26,7 @@ const DENIAL_STATUS: Readonly<Record<DenialReason, string | null>> = {
   "earlier-stage": null,
   soaking: null,
   "slow-start": null,
+  "hosts-missing": null,
   "payload-unusable": null,
   "cluster-unknown": null,
   "node-awaited": null,

@@ -73,7 +73,7 @@ export interface NebraskaPolicy {
   readonly soak?: Micros;
   /** The soak time in safe mode, unless `soak` is set. A script that switches safe mode off expects no canary. */
   readonly safeModeSoak?: Micros;
-  /** For machines that are never replaced: a host that falls silent during its update keeps its place. */
+  /** For machines that are never replaced: a host that falls silent during its update keeps its place, even if that is usual. */
   readonly keepsPlaces?: boolean;
   /** A release begins with a few hosts, and spreads as they survive it. */
   readonly slowStart?: boolean;
@@ -175,7 +175,7 @@ export interface Instance {
    * The boot in which the last grant was given. A later boot with another version means a rollback.
    */
   grantBootId: string;
-  /** It fell silent during its update, or after one that has halted for that. It takes no place until it is heard of again. */
+  /** It fell silent during its update, or soon after it. It does not count as updating until it is heard of again. */
   isLost?: true;
   /** It has waited long for the reboot of its last update, and takes no place until its next grant. */
   awaitsReboot?: true;
@@ -286,6 +286,8 @@ export type DenialReason =
   | "earlier-stage"
   | "soaking"
   | "slow-start"
+  /** Hosts that took the release and fell silent keep their places. */
+  | "hosts-missing"
   | "payload-unusable"
   /** The host is a node of Kubernetes, whose API doesn't answer, or has not shown an updated node as ready yet. */
   | "cluster-unknown"

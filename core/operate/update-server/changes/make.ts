@@ -1,7 +1,8 @@
 import type { Change, ChangeResult } from "../change.js";
 import type { Exchanges } from "../messages.js";
+import { noteMissingHosts } from "../missing.js";
 import { syncRollouts } from "../rollouts.js";
-import { addActivity, appScope, type Step } from "../step.js";
+import { addActivity, appScope, appScopes, rolloutScopes, type Step } from "../step.js";
 import { obeyStops } from "../stops.js";
 import { CHANNELS } from "./channels.js";
 import { GROUPS } from "./groups.js";
@@ -42,8 +43,14 @@ export function makeChange(
       ...told,
     });
   }
-  if (scope === undefined) return { ok: true };
-  syncRollouts(step, scope, author);
-  obeyStops(step, scope, author);
+  if (scope !== undefined) {
+    syncRollouts(step, scope, author);
+    obeyStops(step, scope, author);
+  }
+  // A resume, or a forgotten host, frees places at once.
+  for (const inApp of appScopes(step.state)) {
+    if (rolloutScopes(step.state, inApp).some(({ rollout }) => rollout.missing))
+      noteMissingHosts(step, inApp);
+  }
   return { ok: true };
 }

@@ -31,6 +31,8 @@ export interface Cohort {
   /** Of the hosts that have lived since the rollouts began. */
   readonly updated: { hosts: number; lost: number };
   readonly others: { hosts: number; lost: number };
+  /** Updated hosts that are past their update timeout, but not lost yet. */
+  overdue: number;
   /** Of the lost updated hosts. */
   rebooting: number;
   sleepers: number;
@@ -74,6 +76,7 @@ export function cohortsOf(
     if (isLost && end < firstStart) continue;
     const counts = hasRelease ? cohort.updated : cohort.others;
     counts.hosts += 1;
+    if (hasRelease && instance.isLost && !isLost) cohort.overdue += 1;
     if (!isLost || (hasRelease && end > update.to + WATCHED_FOR)) continue;
     counts.lost += 1;
     if (hasRelease && life.isRebooting) cohort.rebooting += 1;
@@ -100,6 +103,7 @@ function newCohort(groupId: string, platform: string, period: Period): Cohort {
     later: stratum(),
     updated: { hosts: 0, lost: 0 },
     others: { hosts: 0, lost: 0 },
+    overdue: 0,
     rebooting: 0,
     sleepers: 0,
   };

@@ -7,13 +7,13 @@ import { isExcess } from "./excess.js";
 import type { Exposure } from "./exposure.js";
 
 /** Some machines don't survive a reboot, whatever they boot. So one loss among more hosts than this halts nothing. */
-const HOSTS_PER_LOSS = 100;
+export const HOSTS_PER_LOSS = 100;
 
 /** Where one of so many hosts sleeps, the silence of a new host may be its first night. */
 const HOSTS_PER_SLEEPER = 50;
 
 /** Within so many hours, a host that sleeps is back. */
-const HOURS_ASLEEP_MAX = 20;
+export const HOURS_ASLEEP_MAX = 20;
 
 /** So many hosts without the release show what is usual at a time of day. */
 const WITNESSES_MIN = 10;
@@ -47,7 +47,7 @@ export function compareRelease(
 ): Compared {
   const cohorts = cohortsOf(moment, scope, rollouts);
   const strata = rated(cohorts);
-  const hit = cohorts.filter(({ updated }) => updated.lost > 0);
+  const hit = cohorts.filter(({ updated, overdue }) => updated.lost + overdue > 0);
   const platforms = [...new Set(hit.map(({ platform }) => platform))];
   const ofPlatforms = platforms.map((name) =>
     strata.filter(({ cohort }) => cohort.platform === name),
@@ -61,6 +61,7 @@ export function compareRelease(
   for (const { groupId, updated } of hit)
     lostIn.set(groupId, (lostIn.get(groupId) ?? 0) + updated.lost);
   const rebooting = total(cohorts, (cohort) => cohort.rebooting);
+  const usual = sum(strata.map(({ control }) => control));
   const comparison: Comparison = {
     ...countsOf(cohorts),
     ...(rebooting > 0 && { rebooting }),
@@ -71,7 +72,8 @@ export function compareRelease(
         ...countsOf(cohorts.filter((one) => one.platform === platform)),
       }))
       .sort((a, b) => b.updated.lost - a.updated.lost || compareNames(a.platform, b.platform)),
-    usual: sum(strata.map(({ control }) => control)),
+    usual,
+    updateMinutes: Math.round(total(strata, (stratum) => updateMinutesIn(stratum, rateOf(usual)))),
   };
   return { comparison, lostIn, excess: hit.length === 0 ? 0 : Math.max(...sets.map(excessIn)) };
 }
@@ -121,6 +123,16 @@ function peaksOf(hours: readonly Losses[]): number[] {
   });
 }
 
+/** A minute counts as several where losses are more common. */
+const weightOf = (rate: number, usual: number): number =>
+  usual === 0 ? 1 : Math.max(1, rate / usual);
+
+function updateMinutesIn({ updated: [updating], rates }: Rated, usual: number): number {
+  if (!updating?.hosts) return 0;
+  const hours = [...updating.byHour(0).entries()];
+  return total(hours, ([hour, { minutes }]) => minutes * weightOf(rates[hour] ?? 0, usual));
+}
+
 function excessIn(strata: readonly Rated[]): number {
   const control = sum(strata.map((stratum) => stratum.control));
   const usual = rateOf(control);
@@ -136,9 +148,7 @@ function excessIn(strata: readonly Rated[]): number {
         updated.lost += lost;
         if (lost > 0) hoursOfLosses.add(hour);
         if (window > 0 && mayBeNight(hour)) doubtful += lost;
-        // A minute counts as several where losses are more common.
-        updated.minutes +=
-          usual === 0 ? minutes : minutes * Math.max(1, (rates[hour] ?? 0) / usual);
+        updated.minutes += minutes * weightOf(rates[hour] ?? 0, usual);
       });
     }
     // The loss of most hosts cannot wait for the morning.
@@ -187,5 +197,9 @@ function countsOf(cohorts: readonly Cohort[]): Record<"updated" | "others", Sile
     hosts: total(cohorts, (cohort) => cohort[side].hosts),
     lost: total(cohorts, (cohort) => cohort[side].lost),
   });
-  return { updated: count("updated"), others: count("others") };
+  const overdue = total(cohorts, (cohort) => cohort.overdue);
+  return {
+    updated: { ...count("updated"), ...(overdue > 0 && { overdue }) },
+    others: count("others"),
+  };
 }

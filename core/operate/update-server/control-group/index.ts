@@ -5,8 +5,15 @@
  * `exposure.ts` counts losses and time at risk, `compare.ts` says how many losses to expect, and `excess.ts` is the test.
  */
 
-export { compareRelease } from "./compare.js";
+export { compareRelease, HOSTS_PER_LOSS, HOURS_ASLEEP_MAX } from "./compare.js";
 export { countBoot, loopsSinceUpdate } from "./crashes.js";
-export { isExcess, isMostLost } from "./excess.js";
-export { isLostAfterUpdate, isSleeper, LOST_AFTER, noteReturn, WATCHED_FOR } from "./lifetime.js";
+export { isExcess, isMostLost, isUsual } from "./excess.js";
+export {
+  isLostAfterUpdate,
+  isSleeper,
+  LOST_AFTER,
+  noteReturn,
+  patienceWith,
+  WATCHED_FOR,
+} from "./lifetime.js";
 export { comparisonText, lossText } from "./words.js";

@@ -35,7 +35,8 @@ export function noteReturn({ state, now }: Moment, host: HostRecord): void {
 export const isSleeper = (host: HostRecord): boolean => absenceOf(host) >= NIGHT;
 
 /** How long a host may be silent before it counts as lost. An outage of the network makes that longer, but excuses no host for good. */
-const patienceWith = (host: HostRecord): Micros => Math.max(MISSED_AFTER, 2 * absenceOf(host));
+export const patienceWith = (host: HostRecord): Micros =>
+  Math.max(MISSED_AFTER, 2 * absenceOf(host));
 
 export interface Lifetime {
   /** When it was lost. Otherwise the latest time at which a loss would be known by now. */

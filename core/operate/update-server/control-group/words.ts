@@ -4,7 +4,8 @@ import type { Comparison, SilentHosts } from "../state.js";
 const MINUTES_PER_DAY = 1_440;
 
 /** Such as "2 of 3 updated hosts kept rebooting". */
-export function lossText({ lost, hosts }: SilentHosts, rebooting = 0): string {
+export function lossText(silent: SilentHosts, rebooting = 0): string {
+  const [lost, hosts] = [silent.lost + (silent.overdue ?? 0), silent.hosts];
   const ways = [];
   if (rebooting === 0 || rebooting < lost) ways.push("fell silent");
   if (rebooting > 0) ways.push("kept rebooting");

@@ -293,8 +293,8 @@ function Promotion({ policy }: { policy: NebraskaPolicy }): ReactNode {
       />
       <Field
         type="checkbox"
-        label="Silent hosts keep their places"
-        hint="Otherwise a host that vanishes while it updates frees its place after the timeout."
+        label="Silent hosts always keep their places"
+        hint="Otherwise they halt the release, or give up their places if other hosts vanish as often."
         name="keeps"
         defaultChecked={policy.keepsPlaces}
       />

@@ -4,8 +4,8 @@ import { formatCount } from "../../../../core/view/index.js";
 import { hostsText } from "../words.js";
 import { Section, Table } from "./layout.js";
 
-const shareOf = ({ lost, hosts }: SilentHosts): string =>
-  `${formatCount(lost)} of ${formatCount(hosts)}`;
+const shareOf = ({ lost, overdue = 0, hosts }: SilentHosts): string =>
+  `${formatCount(lost + overdue)} of ${formatCount(hosts)}`;
 
 /** The silent hosts of a release in all groups, beside those of its control group. */
 export function ComparisonTable({

@@ -48,7 +48,7 @@ export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
             <Badge tone="warn">recommended</Badge> A release that fails late can reach every host.
           </>
         ),
-        "Silent hosts": policy.keepsPlaces && "keep their places",
+        "Silent hosts": policy.keepsPlaces && "always keep their places",
         "Office hours":
           policy.officeHours && `Monday to Friday, 9:00 to 17:00 (${policy.timezone})`,
       }}

@@ -26,6 +26,8 @@ export interface Crowd {
   readonly seed: number;
   readonly hosts: number;
   readonly publishedAt: number;
+  /** The hosts are dealt to so many groups with one channel. */
+  readonly groups?: number;
   readonly policy?: Partial<NebraskaPolicy>;
   /** Of the hosts, each day. */
   readonly replaced?: number;
@@ -46,6 +48,10 @@ interface Outcome {
   readonly rollout: Rollout;
   /** Hosts that have booted a release which kills them. */
   readonly harmed: number;
+  /** When each host was granted the release. */
+  readonly grants: readonly number[];
+  /** When each host that it has killed was last heard of. */
+  readonly lastRequests: ReadonlyMap<string, number>;
 }
 
 /** Runs until a halt, until the rollout has been done for two days, or to `until`. */
@@ -56,6 +62,9 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
   const state = updateServer.create({ profile: "fixed", epoch: 0 });
   const agenda: Generator<number>[][] = [];
   const seats: string[] = [];
+  const grants: number[] = [];
+  const lastRequests = new Map<string, number>();
+  const tracks = Array.from({ length: crowd.groups ?? 1 }, (_, i) => (i ? `track-${i}` : "stable"));
   let [now, made, harmed] = [0, 0, 0];
   const ask = (stimulus: ServerStimulus) =>
     stepInPlace(updateServer, state, stimulus, now * MINUTE).effects[0]?.answer;
@@ -68,11 +77,13 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
     const wakesAt = nextBetween(dice, 420, 600);
     const awakeFor = happens(crowd.sleepers) ? nextBetween(dice, 360, 600) : DAY;
     const platform = (isAffected && kills?.platform) || "qemu";
-    let [version, diesAt, requests] = [OLD, Infinity, 0];
+    let [version, diesAt, requests, heardAt] = [OLD, Infinity, 0, 0];
     const send = (event?: OmahaEvent): boolean => {
       if (seats[seat] !== id || now > diesAt || (isCutOff && isOut())) return false;
       const question = omaha(id, version, event, crowd.bootId?.(version, requests++) ?? version);
-      const answer = ask({ ...question, contact: { ...question.contact, platform } });
+      const request = { ...question.request, track: tracks[seat % tracks.length] as string };
+      const answer = ask({ ...question, request, contact: { ...question.contact, platform } });
+      heardAt = now;
       return answer !== undefined && "updateCheck" in answer && answer.updateCheck?.status === "ok";
     };
     const after = (low: number, high: number): number => {
@@ -83,6 +94,7 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
     yield after(1, 45);
     while (seats[seat] === id && now <= diesAt) {
       if (send()) {
+        grants.push(now);
         yield after(2, 6);
         if (happens(crowd.failedDownloads)) send({ type: 3, result: 0, errorCode: 9 });
         else {
@@ -96,6 +108,7 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
       }
       yield after(40, 50);
     }
+    if (now > diesAt) lastRequests.set(id, heardAt);
   }
   const resume = (script: Generator<number>): void => {
     const { value: due } = script.next();
@@ -106,6 +119,10 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
 
   const policy = FLATCAR.policy({ ...DEFAULT_POLICY, ...crowd.policy });
   for (const change of [...firstChanges(), policy, FLATCAR.release(NEW)]) ask(byAda(change));
+  for (const track of tracks.slice(1)) {
+    const own = { id: track, name: track, track, policy: { ...DEFAULT_POLICY, ...crowd.policy } };
+    ask(byAda({ kind: "put-group", appId: FLATCAR.appId, group: { ...FLATCAR.group, ...own } }));
+  }
   for (let seat = 0; seat < crowd.hosts; seat++) resume(live(seat));
   for (; now < until; now++) {
     if (now === publishedAt) ask(byAda(FLATCAR.publish(NEW)));
@@ -118,5 +135,5 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
     const { status, statusAt = 0 } = state.rollouts.get(1) ?? {};
     if (status === "halted" || (status === "done" && now > statusAt / MINUTE + 2 * DAY)) break;
   }
-  return { state, rollout: state.rollouts.get(1) as Rollout, harmed };
+  return { state, rollout: state.rollouts.get(1) as Rollout, harmed, grants, lastRequests };
 }

@@ -7,7 +7,12 @@ import {
   serviceOverview,
   versionView,
 } from "../../core/dashboard/index.js";
-import { type Change, isFull, unreadNodes } from "../../core/operate/update-server/index.js";
+import {
+  type Change,
+  hasSameDownloads,
+  isFull,
+  unreadNodes,
+} from "../../core/operate/update-server/index.js";
 import type { ServiceForecaster } from "../../sim/plan/index.js";
 import { type DashboardSource, OPERATOR_CHANGES } from "../protocols/web/index.js";
 import type { BackgroundTask } from "./background.js";
@@ -69,8 +74,13 @@ export function sourceOf(service: Service): DashboardSource {
     change: (change, author) => checked.ask({ kind: "change", change, author }),
     forecast: (question, signal) => forecaster.forecast(port.state, port.now(), question, signal),
     verify: async (appId, releaseId, signal) => {
-      const release = port.state.apps.get(appId)?.releases.get(releaseId);
-      return release === undefined ? null : verifyDownloads(release.spec, client, signal);
+      const current = () => port.state.apps.get(appId)?.releases.get(releaseId)?.spec;
+      const spec = current();
+      if (spec === undefined) return null;
+      const result = await verifyDownloads(spec, client, signal);
+      if (!result.ok || hasSameDownloads(spec, current() ?? spec)) return result;
+      const message = `${spec.version} was edited during its download. Verify it again.`;
+      return { ok: false, problem: "conflict", message };
     },
     ...(payloads && { payloads }),
   };

@@ -204,6 +204,7 @@ const WAITS: Readonly<Record<HostWait, PlannedWait>> = {
   "update-in-progress": "disabled",
   "no-package": "disabled",
   "payload-unusable": "disabled",
+  "release-unapproved": "disabled",
   "cluster-unknown": "disabled",
   "updates-disabled": "disabled",
   "failed-before": "disabled",

@@ -7,7 +7,13 @@ import {
   type ReleaseRecord,
   type ReleaseSpec,
 } from "../../../core/operate/update-server/index.js";
-import { type DashboardSource, fields, read, verifyRelease } from "../../protocols/web/index.js";
+import {
+  type DashboardSource,
+  fields,
+  HttpProblem,
+  read,
+  verifyRelease,
+} from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
 import { anyText, arch, orEmpty } from "./values.js";
 
@@ -51,9 +57,8 @@ export const PACKAGE = "/apps/:app/packages/:package";
 /** Releases, which Nebraska calls packages. */
 export const PACKAGES: readonly Route[] = [
   ["get", "/apps/:app/packages", list],
-  ["post", "/apps/:app/packages", (call) => put(call, undefined)],
+  ["post", "/apps/:app/packages", add],
   ["get", PACKAGE, (call) => packageJson(call, call.app(), releaseOf(call))],
-  ["put", PACKAGE, (call) => put(call, releaseOf(call).spec)],
   ["delete", PACKAGE, (call) => call.change({ kind: "delete-release", ...idsOf(call) })],
 ];
 
@@ -135,13 +140,39 @@ function list(call: Call): Json {
   return call.page("packages", found, (release) => packageJson(call, app, release));
 }
 
-async function put(call: Call, old: ReleaseSpec | undefined): Promise<Json> {
-  const appId = call.app().id;
-  const release = releaseFrom(call.body(z.unknown()), old?.id ?? randomUUID(), old);
-  // Nebraska's scripts publish a package right after they have added it. An edit is no approval.
-  const isApproved = call.body(approval).approved ?? old === undefined;
-  await call.change({ kind: "put-release", appId, release, isApproved });
+async function add(call: Call): Promise<Json> {
+  const release = releaseFrom(call.body(z.unknown()), randomUUID(), undefined);
+  // Nebraska's scripts publish a package right after they have added it.
+  const isApproved = call.body(approval).approved ?? true;
+  await call.change({ kind: "put-release", appId: call.app().id, release, isApproved });
   return packageJson(call, call.app(), releaseOf(call, release.id));
+}
+
+/** An edit of an approved release's downloads takes its approval, and gives it back if the service can verify them. */
+export async function edit(
+  source: Pick<DashboardSource, "verify">,
+  call: Call,
+  response: Response,
+): Promise<Json> {
+  const { spec: old, approvedBy } = releaseOf(call);
+  const wasApproved = approvedBy !== null;
+  const release = releaseFrom(call.body(z.unknown()), old.id, old);
+  // A script sends back the `approved` that it has read, which says nothing about its new files.
+  const isApproved = call.body(approval).approved === true && !wasApproved;
+  await call.change({ kind: "put-release", appId: call.app().id, release, isApproved });
+  // The service cannot download the images of Zincati.
+  const hasFiles = call.app().spec.dialect !== "zincati";
+  let problem: string | undefined;
+  if (wasApproved && hasFiles && releaseOf(call).approvedBy === null) {
+    try {
+      await verifyRelease(source, idsOf(call), response);
+      await call.change({ kind: "approve-release", ...idsOf(call) });
+    } catch (error) {
+      if (!(error instanceof HttpProblem)) throw error;
+      problem = error.message;
+    }
+  }
+  return { ...packageJson(call, call.app(), releaseOf(call)), approval_problem: problem };
 }
 
 /** Reads Nebraska's `package`. As there, it keeps its processor, and also its SHA-256 if it has no action. @throws HttpProblem */

@@ -4,7 +4,7 @@ import type { Outlook } from "../../../core/dashboard/index.js";
 import { type DashboardSource, fields, forecastOf } from "../../protocols/web/index.js";
 import { type Call, type Json, missing, type Route } from "./call.js";
 import { GROUP, groupFrom, groupJson, groupOf } from "./groups.js";
-import { approve, PACKAGE } from "./packages.js";
+import { approve, edit, PACKAGE } from "./packages.js";
 import { bandJson, secondsJson } from "./rollouts.js";
 import { interval, writeInterval } from "./values.js";
 
@@ -27,7 +27,7 @@ const question = z.strictObject({
 
 const payloadQuery = z.object({ path: fields.text(2_048).optional() });
 
-/** The requests of the web interface that need more than the state. Nebraska has none of them. */
+/** The requests of the web interface that need more than the state. */
 export const questions = (beside: Beside): readonly Route[] => [
   [
     "get",
@@ -39,6 +39,7 @@ export const questions = (beside: Beside): readonly Route[] => [
   ],
   ["get", "/payloads", (call) => payloads(beside, call)],
   ["post", `${GROUP}/forecast`, (call, response) => forecast(beside, call, response)],
+  ["put", PACKAGE, (call, response) => edit(beside, call, response)],
   ["post", `${PACKAGE}/approve`, (call, response) => approve(beside, call, response)],
 ];
 

@@ -1,17 +1,21 @@
 import type { Dialect, ExtraFile } from "../../../core/models/update/index.js";
-import type {
-  Answer,
-  Change,
-  Question,
-  ReleaseSpec,
-  ServerState,
+import {
+  type Answer,
+  type Change,
+  hasSameDownloads,
+  type Question,
+  type ReleaseSpec,
+  type ServerState,
 } from "../../../core/operate/update-server/index.js";
 import { digestIn } from "../../protocols/etcd/index.js";
 import type { OperatorPort } from "../port.js";
 import { type Downloads, filesOf, mismatchOf } from "./files.js";
 import { ownFolderOf, type PayloadFolder } from "./payload-folder.js";
 
-/** Returns a port that refuses to approve or offer a release with flaws that the machine cannot see, because it reads no files and no URLs. */
+/**
+ * Returns a port that refuses to approve or offer a release with flaws that the machine cannot see, because it reads no files and no
+ * URLs. An edit of a release's downloads takes its approval, unless they are the service's own files and have passed that check.
+ */
 export function refusingUnusable(
   port: OperatorPort,
   payloads: PayloadFolder | undefined,
@@ -20,7 +24,9 @@ export function refusingUnusable(
     if (question.kind !== "change") return port.ask(question);
     const { change } = question;
     const spec = toCheck(port.state, change);
-    if (spec === undefined) return port.ask(question);
+    const send = (isVerified: boolean): Promise<Answer> =>
+      port.ask({ ...question, change: isVerified ? change : unverified(port.state, change) });
+    if (spec === undefined) return send(false);
     const dialect = "appId" in change ? port.state.apps.get(change.appId)?.spec.dialect : undefined;
     const flaw =
       dialect === "zincati"
@@ -33,7 +39,8 @@ export function refusingUnusable(
       return { ok: false, problem: "invalid", message };
     }
     // Somebody may have edited the release while its files were read.
-    return toCheck(port.state, change) === spec ? port.ask(question) : ask(question);
+    if (toCheck(port.state, change) !== spec) return ask(question);
+    return send(dialect !== "zincati" && ownFilesOf(spec).length > 0);
   };
   return {
     get state() {
@@ -71,17 +78,22 @@ function toCheck({ apps, service }: ServerState, change: Change): ReleaseSpec | 
       const isOffered = [...(channels?.values() ?? [])].some(
         ({ packageId, floors }) => packageId === release.id || floors.includes(release.id),
       );
-      return isOffered && before && downloadsOf(before) !== downloadsOf(release)
-        ? release
-        : undefined;
+      return isOffered && before && !hasSameDownloads(before, release) ? release : undefined;
     }
     default:
       return undefined;
   }
 }
 
-const downloadsOf = (spec: ReleaseSpec): string =>
-  JSON.stringify([spec.url, spec.image, filesOf(spec)]);
+/** An approval was given for certain downloads, so it does not outlast an edit of them. */
+function unverified({ apps }: ServerState, change: Change): Change {
+  if (change.kind !== "put-release") return change;
+  const before = apps.get(change.appId)?.releases.get(change.release.id);
+  if (before === undefined || before.approvedBy === null) return change;
+  return hasSameDownloads(before.spec, change.release)
+    ? change
+    : { ...change, losesApproval: true };
+}
 
 /** Why no host could use a release, as a clause, and what to do about it. */
 interface Flaw {

@@ -44,6 +44,18 @@ export interface ReleaseSpec {
   readonly wasOffered?: true;
 }
 
+/** Whether two states of a release agree in all by which hosts download it and verify it. */
+export const hasSameDownloads = (a: ReleaseSpec, b: ReleaseSpec): boolean =>
+  downloadsOf(a) === downloadsOf(b);
+
+function downloadsOf(spec: ReleaseSpec): string {
+  const { url, filename, commit = "", image = "", extraFiles } = spec;
+  const files = [{ ...spec, name: filename }, ...extraFiles].map(
+    ({ name, sizeBytes, sha1, sha256 }) => [name, sizeBytes, sha1, sha256],
+  );
+  return JSON.stringify([url, commit, image, files]);
+}
+
 export interface ChannelSpec {
   readonly id: string;
   readonly name: string;

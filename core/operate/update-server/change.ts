@@ -26,8 +26,11 @@ type In<Kind extends string, Fields> = { readonly kind: Kind; readonly appId: st
 export type Change =
   | { readonly kind: "put-app"; readonly app: AppSpec }
   | In<"delete-app", unknown>
-  /** A release that was approved before stays so. */
-  | In<"put-release", { readonly release: ReleaseSpec; readonly isApproved: boolean }>
+  /** A release that was approved before stays so, unless it `losesApproval`. The machine reads no files, so its caller decides that. */
+  | In<
+      "put-release",
+      { readonly release: ReleaseSpec; readonly isApproved: boolean; readonly losesApproval?: true }
+    >
   | In<"approve-release", { readonly releaseId: string }>
   /** Channels that point to it lose their release. */
   | In<"delete-release", { readonly releaseId: string }>

@@ -20,7 +20,7 @@ import { noteReturn } from "./control-group/index.js";
 import { soakOf } from "./defaults.js";
 import { follow, hostRecord, introduce, noteBoot } from "./hosts.js";
 import type { Contact } from "./messages.js";
-import { holdOf } from "./promotion.js";
+import { holdOf, releaseHold } from "./promotion.js";
 import { isBlocked } from "./rollouts.js";
 import { CHECK_ROUND } from "./silence.js";
 import type { ServerState, Stray } from "./state.js";
@@ -74,7 +74,8 @@ function answerProbe(
   const hops = syncer === undefined ? path.slice(0, 1) : path;
   const [first] = hops;
   const isStopped = hops.some(
-    ({ item }) => records.stops?.has(item.version) || records.releases.get(item.id)?.isWithheld,
+    ({ item }) =>
+      records.stops?.has(item.version) || releaseHold({ app, records }, item.id) !== null,
   );
   const cannotRead = syncer === "one-release" && hops.some(({ isFloor }) => isFloor);
   const offered =

@@ -15,6 +15,7 @@ export {
   type Arch,
   type ChannelSpec,
   type GroupSpec,
+  hasSameDownloads,
   type RebootGroupSpec,
   type ReleaseSpec,
 } from "./catalog.js";

@@ -112,6 +112,13 @@ export function earlierStages(state: ServerState, scope: RolloutScope): RolloutS
   );
 }
 
+/** Returns why no host may download a release that a channel offers; null if they may. */
+export function releaseHold({ records }: AppScope, releaseId: string): DenialReason | null {
+  const release = records.releases.get(releaseId);
+  if (release?.approvedBy === null) return "release-unapproved";
+  return release?.isWithheld ? "payload-unusable" : null;
+}
+
 /** Returns what keeps its next release from a host on `version`, beyond the limits of its group; null if nothing does. */
 export function holdOf(
   state: ServerState,
@@ -125,7 +132,8 @@ export function holdOf(
     return null;
   const next = nextPackage("fixed", app, group, target, version);
   if (records.stops?.has(next.version)) return "rollout-halted";
-  if (records.releases.get(next.id)?.isWithheld) return "payload-unusable";
+  const flaw = releaseHold(scope, next.id);
+  if (flaw !== null) return flaw;
   const rollout = rolloutOf(state, scope);
   if (rollout?.version === target.version) {
     if (earlierStages(state, { ...scope, rollout }).length > 0) return "earlier-stage";

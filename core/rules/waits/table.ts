@@ -134,6 +134,10 @@ export const DENIALS = {
     why: "the files of the release are missing or unusable",
     next: "The service's overview names them.",
   },
+  "release-unapproved": {
+    why: "the files of the release were edited, and it waits for a new approval",
+    next: "Approve the release.",
+  },
   "cluster-unknown": {
     why: "the service cannot list the nodes of Kubernetes",
     next: "The service's overview says why.",

@@ -28,6 +28,7 @@ const DENIAL_STATUS: Readonly<Record<DenialReason, string | null>> = {
   "slow-start": null,
   "hosts-missing": null,
   "payload-unusable": null,
+  "release-unapproved": null,
   "cluster-unknown": null,
   "node-awaited": null,
   "release-untried": null,

@@ -289,6 +289,8 @@ export type DenialReason =
   /** Hosts that took the release and fell silent keep their places. */
   | "hosts-missing"
   | "payload-unusable"
+  /** An edit of its downloads has taken the approval of a published release. */
+  | "release-unapproved"
   /** The host is a node of Kubernetes, whose API doesn't answer, or has not shown an updated node as ready yet. */
   | "cluster-unknown"
   | "node-awaited"

@@ -1,5 +1,5 @@
 import { type Dialect, isVersion } from "../../../models/update/index.js";
-import type { ReleaseSpec } from "../catalog.js";
+import { hasSameDownloads, type ReleaseSpec } from "../catalog.js";
 import { forgetFailuresOf } from "../hosts.js";
 import type { ChannelRecord, ReleaseRecord } from "../state.js";
 import { type AppScope, groupScopes, groupsFor, type Step } from "../step.js";
@@ -49,9 +49,6 @@ export function checkUsable({ decided }: Step, { app }: AppScope, spec: ReleaseS
     );
 }
 
-const payloadOf = ({ url, filename, sizeBytes, sha256, commit, image }: ReleaseSpec): string =>
-  JSON.stringify([url, filename, sizeBytes, sha256, commit, image]);
-
 const contentOf = ({ sha256, commit, image }: ReleaseSpec): string =>
   JSON.stringify([sha256, commit, image]);
 
@@ -61,7 +58,7 @@ const hasVersion = ({ records }: AppScope, version: string): boolean =>
 export const RELEASES: Rows<
   "put-release" | "approve-release" | "withhold-release" | "delete-release"
 > = {
-  "put-release"(step, { appId, release: spec, isApproved }) {
+  "put-release"(step, { appId, release: spec, isApproved, losesApproval }) {
     const scope = findApp(step, appId);
     const { releases } = scope.records;
     const { id, version, arch, filename, sizeBytes, sha256, channelsBlacklist } = spec;
@@ -77,7 +74,7 @@ export const RELEASES: Rows<
       const rule = isSame ? "it cannot be barred from it" : "its version and processor must stay";
       refuse("conflict", `The channel ${channel.name} offers this release, so ${rule}.`);
     }
-    const isNewPayload = before !== undefined && payloadOf(before.spec) !== payloadOf(spec);
+    const isNewPayload = before !== undefined && !hasSameDownloads(before.spec, spec);
     if (isNewPayload && channelsWith(scope, id).length > 0) checkUsable(step, scope, spec);
     if (isNewPayload) {
       delete before.wasDownloaded;
@@ -96,7 +93,8 @@ export const RELEASES: Rows<
       endStop(scope, version);
       forgetFailuresOf(step.state, scope, version);
     }
-    const approvedBy = before?.approvedBy ?? (isApproved ? step.author : null);
+    const kept = losesApproval ? null : before?.approvedBy;
+    const approvedBy = kept ?? (isApproved ? step.author : null);
     releases.set(id, { createdAt: step.now, createdBy: step.author, ...before, spec, approvedBy });
     const item = { id, version, urls: [spec.url], filename, sizeBytes, sha256, channelsBlacklist };
     step.order({ kind: "add-package", appId, package: { ...item, disablePayloadBackoff: true } });

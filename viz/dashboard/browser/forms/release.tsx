@@ -1,7 +1,11 @@
 import { type ReactNode, useState } from "react";
 import type { AppView, FoundPayload, ReleaseView } from "../../../../core/dashboard/index.js";
 import type { ExtraFile } from "../../../../core/models/update/index.js";
-import type { Arch, ReleaseSpec } from "../../../../core/operate/update-server/index.js";
+import {
+  type Arch,
+  hasSameDownloads,
+  type ReleaseSpec,
+} from "../../../../core/operate/update-server/index.js";
 import { pathOf } from "../client.js";
 import { Dialog, type Step } from "../parts/dialog.js";
 import { Choice, Field, Lines, linesIn, newId, textIn } from "../parts/fields.js";
@@ -34,6 +38,8 @@ export function ReleaseDialog({
   const isReal = overview.mode === "service";
   const asksApproval = can("approve-release") && release === undefined;
   const hasFiles = isReal && app.dialect !== "zincati";
+  // A failed verification takes the approval while the dialog is still open.
+  const [wasApproved] = useState(isReal && release !== undefined && release.approvedBy !== null);
   const paths = useAnswer<readonly string[]>(hasFiles ? pathOf("payloads") : null).value ?? [];
   const [path, setPath] = useState("");
   const [version, setVersion] = useState(release?.version ?? "");
@@ -57,7 +63,9 @@ export function ReleaseDialog({
       description: textIn(form, "description"),
       channelsBlacklist: form.getAll("barred").map(String),
     };
-    const approval = form.has("approved") ? approvalSteps(app.id, id, hasFiles) : [];
+    const staysApproved = release && release.approvedBy !== null && hasSameDownloads(release, spec);
+    const approves = form.has("approved") && !staysApproved;
+    const approval = approves ? approvalSteps(app.id, id, hasFiles) : [];
     return [{ kind: "put-release", appId: app.id, release: spec, isApproved: false }, ...approval];
   };
   return (
@@ -130,6 +138,21 @@ export function ReleaseDialog({
               : undefined
           }
         />
+      )}
+      {wasApproved && hasFiles && (
+        <Field
+          type="checkbox"
+          label="Verify changed files, and approve them"
+          name="approved"
+          hint="Otherwise, or if that fails, a change of the files takes the approval, and no host gets the release."
+          defaultChecked
+        />
+      )}
+      {wasApproved && !hasFiles && (
+        <small>
+          Another image or commit takes the approval. No host gets the release until you approve it
+          again.
+        </small>
       )}
     </Dialog>
   );

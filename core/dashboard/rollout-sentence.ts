@@ -62,8 +62,9 @@ const SENTENCES: Readonly<
           `No host has got further for ${minutesText(moment.now - scope.rollout.progressAt)}`,
           tally(scope),
           missingText(scope) ?? stallAdvice(moment, scope),
+          downloadsText(scope),
         ]
-      : [tally(scope), waitText(moment, scope), missingText(scope)],
+      : [tally(scope), waitText(moment, scope), missingText(scope), downloadsText(scope)],
   paused: (_, scope) => [
     scope.group.policy.updatesEnabled
       ? "Paused, so no further host gets the release"
@@ -105,6 +106,14 @@ const HALTS: Readonly<Record<HaltReason, string>> = {
 /** The losses for which a rollout is halted, as they are now; null if it is not. */
 export function lossesText({ haltReason, comparison }: Rollout): string | null {
   return haltReason === "silent" && comparison?.updated.lost ? comparisonText(comparison) : null;
+}
+
+/** Null unless the latest downloads of the release have failed. */
+function downloadsText({ counts, group, records, rollout }: RolloutScope): string | null {
+  const series = records.releases.get(rollout.releaseId)?.failedDownloads;
+  if (series === undefined || series.since < group.resumedAt || counts.waiting === 0) return null;
+  const downloads = counted(series.attempts, "download has", "downloads in a row have");
+  return `${downloads} gone wrong. Such a host tries again, and does not count as failed`;
 }
 
 /** Null unless the group has missing hosts. */

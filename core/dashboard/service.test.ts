@@ -309,3 +309,15 @@ test("a missing host is named, and has one count from its timeout on", () => {
   });
   expect(host("a")?.sentence).toContain("it keeps its place until it returns or is forgotten");
 });
+
+test("a host counts as failed only if the halt rule counts it, which a failed download is not", () => {
+  const { step, rollout } = service({ halt: { failures: 1 } });
+  step(omaha("a", "1.0.0"), omaha("a", "1.0.0", { ...BAD_HASH, errorCode: 9 }));
+  expect(rollout()).toMatchObject({
+    status: "running",
+    counts: { failed: 0, waiting: 2 },
+    sentence: expect.stringContaining("1 download has gone wrong. Such a host tries again"),
+  });
+  step(omaha("b", "1.0.0"), omaha("b", "1.0.0", BAD_HASH));
+  expect(rollout()).toMatchObject({ status: "halted", counts: { failed: 1, waiting: 1 } });
+});

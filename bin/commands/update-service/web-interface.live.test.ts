@@ -193,7 +193,7 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("with the keyboard alone, at %i
     const screens: Record<string, readonly [address: string, shows: RegExp]> = {
       overview: ["#/", /2\.0\.0 is halted in 3 groups/],
       rollouts: ["#/rollouts", /to stable \(amd64\).*to stable \(aarch64\)/],
-      rollout: ["#/rollout?id=1", /Failures on 7 hosts/],
+      rollout: ["#/rollout?id=1", /Problems on 7 hosts/],
       release: [
         `#/release?${APP}&version=2.0.0`,
         /Halted in every group.*lacks oem-vmware\.gz.*Stage 1 .*canary.*Last stage/,

@@ -71,3 +71,19 @@ test("a host that reports from the granted version has updated, whatever it repo
   }
   expect(service.rollout?.status).toBe("done");
 });
+
+test("a release is a group's fallback although one host could never download it", () => {
+  const service = published();
+  lose(service, HOSTS.slice(0, 1));
+  for (const host of HOSTS.slice(1)) service.update(host);
+  service.change(FLATCAR.release("3.0.0"), FLATCAR.publish("3.0.0"));
+  expect(service.flatcar?.groups.get(FLATCAR.group.id)?.provenRelease).toBe("2.0.0");
+});
+
+test("a host that cannot download does not hold back the next stage", () => {
+  const service = published();
+  service.change(FLATCAR.policy({ stage: 1 }));
+  lose(service, HOSTS.slice(0, 1));
+  for (const host of HOSTS.slice(1)) service.update(host);
+  expect(service.rollout).toMatchObject({ status: "running", hasPassed: true });
+});

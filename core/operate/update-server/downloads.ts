@@ -55,5 +55,6 @@ export function followDownload(
 const limitOf = ({ wasDownloaded }: ReleaseRecord): (typeof UNUSABLE)[keyof typeof UNUSABLE] =>
   UNUSABLE[wasDownloaded ? "downloaded" : "untried"];
 
-const isFailedDownload = (event: HostEvent): boolean =>
+/** Whether the payload has not reached the host. */
+export const isFailedDownload = (event: HostEvent): boolean =>
   event.status === "Error" && blameFor(errorCodeOf(event)) === "download";

@@ -7,7 +7,7 @@ import {
   unregister,
 } from "../../models/update/index.js";
 import { countBoot } from "./control-group/index.js";
-import { followDownload } from "./downloads.js";
+import { followDownload, isFailedDownload } from "./downloads.js";
 import { historyOf, packHistory } from "./history.js";
 import { beginWatch } from "./readiness/index.js";
 import { halted, watchRollouts } from "./rollouts.js";
@@ -234,18 +234,17 @@ function eventOf(
   return isKnown ? null : { status: null, version };
 }
 
-function failed(
-  step: Step,
-  scope: GroupScope,
-  host: string,
-  { version, errorCode }: HostEvent,
-): void {
+function failed(step: Step, scope: GroupScope, host: string, event: HostEvent): void {
+  const { version, errorCode } = event;
   step.facts.push({ kind: "server.update-failed", host, version, code: errorCode });
   const { app, group, record } = scope;
+  const name = hostRecord(step, scope, host).alias || host;
   addActivity(step, {
     kind: "update-failed",
     author: null,
-    text: `${version} failed on ${hostRecord(step, scope, host).alias || host}`,
+    text: isFailedDownload(event)
+      ? `${name} could not download ${version}`
+      : `${version} failed on ${name}`,
     appId: app.id,
     groupId: group.id,
     ...(record.rollout !== null && { rollout: record.rollout }),

@@ -31,7 +31,7 @@ import {
   rolloutScopes,
   type Step,
 } from "./step.js";
-import { standingOf } from "./survey.js";
+import { exactStandingOf } from "./survey.js";
 
 /** A turn after all waves. */
 const LAST_TURN: Micros = Number.MAX_SAFE_INTEGER;
@@ -276,7 +276,9 @@ export function evidenceOf(
     if (instance.groupId !== group.id) continue;
     const host = records.hosts.get(instance.host) as HostRecord;
     const { createdAt, heardAt, updatedAt = -Infinity } = host;
-    const standing = standingOf(state.service, app, instance, now);
+    const standing = exactStandingOf(state.service, app, instance, now);
+    // A host with a broken network must not hold back the next wave.
+    const hasFailed = standing === "failed" || standing === "retrying";
     const hasGot = instance.lastUpdateVersion === rollout.version;
     const isSoaking = hasGot && instance.status === "Complete" && heardAt < updatedAt + soak;
     const isAway = !keepsPlaces && isGone(step, policy, heardAt);
@@ -285,7 +287,7 @@ export function evidenceOf(
     const node = nodeStanding({ app, records }, instance.host);
     if (isAway && hasGot && (isSoaking || instance.updateInProgress)) found.lost++;
     else if (standing === "done" && (isRebooting || node === "lost")) found.lost++;
-    else if (standing === "failed" && (!isAway || blamed?.has(instance.host))) found.failed++;
+    else if (hasFailed && (!isAway || blamed?.has(instance.host))) found.failed++;
     else if (standing === "silent" && hasGot && instance.status === "Error") found.lost++;
     else if (standing === "silent" && !isSoaking && !instance.updateInProgress) continue;
     else if (standing === "done" && !isSoaking && node === null) found.good++;

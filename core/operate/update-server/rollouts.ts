@@ -151,11 +151,22 @@ function begin(
 }
 
 /** Whether a group may return to a release: all hosts have tried it, and it has worked on most. */
-function isProven({ status, doneBefore, progress }: Rollout): boolean {
+function isProven({ now }: Step, { app, group }: GroupScope, rollout: Rollout): boolean {
+  const { status, doneBefore, progress, version } = rollout;
   const { done = 0, failed = 0, updating = 0, waiting = 0 } = progress.at(-1) ?? {};
-  const hasEnded =
-    status === "done" || (status === "running" && updating + waiting === 0 && failed > 0);
-  return hasEnded && (failed === 0 || done - doneBefore > failed);
+  if (status === "done") return failed === 0 || done - doneBefore > failed;
+  if (status !== "running") return false;
+  // Hosts that could not download it count as waiting, but they have had their turn.
+  const withErrors = [...app.instances.values()].filter(
+    (each) =>
+      each.groupId === group.id &&
+      each.status === "Error" &&
+      each.lastUpdateVersion === version &&
+      now - each.lastCheck < DAY,
+  );
+  const unsuccessful = Math.max(failed, withErrors.length);
+  const haveAllTried = updating + waiting + failed <= unsuccessful;
+  return haveAllTried && unsuccessful > 0 && done - doneBefore > unsuccessful;
 }
 
 /** Takes a group's rollout from it. */
@@ -163,7 +174,7 @@ export function retire(step: Step, scope: GroupScope, author: string): void {
   const { rollouts } = step.state;
   const rollout = rolloutOf(step.state, scope);
   if (rollout === undefined) return;
-  if (isProven(rollout)) scope.record.provenRelease = rollout.releaseId;
+  if (isProven(step, scope, rollout)) scope.record.provenRelease = rollout.releaseId;
   if (rollout.status !== "done" && rollout.status !== "aborted") {
     liftHalt(step, scope, rollout);
     report(step, scope, rollout, "replaced", author);

@@ -26,6 +26,17 @@ export function standingOf(
   instance: Instance,
   now: Micros,
 ): ReleaseProgress {
+  const standing = exactStandingOf(service, app, instance, now);
+  return standing === "retrying" ? "waiting" : standing;
+}
+
+/** A host is `retrying` after an error that the halt rules don't count, such as a failed download. */
+export function exactStandingOf(
+  service: ServiceState,
+  app: Application,
+  instance: Instance,
+  now: Micros,
+): ReleaseProgress | "retrying" {
   if (instance.isLost) return "silent";
   if (instance.updateInProgress) return "updating";
   if (now - instance.lastCheck >= DAY) return "silent";
@@ -37,8 +48,11 @@ export function standingOf(
     return "done";
   if (lastUpdateVersion === null || lastUpdateVersion === version) return "waiting";
   const next = nextPackage(service.config.profile, app, group, target, version).version;
-  const hasFailed = status === "Error" && lastUpdateVersion === next;
-  return hasFailed || service.denied.has(denialKey(host, next)) ? "failed" : "waiting";
+  if (service.denied.has(denialKey(host, next))) return "failed";
+  if (status !== "Error" || lastUpdateVersion !== next) return "waiting";
+  // Nebraska counts every error.
+  const isCounted = service.config.profile !== "fixed" || group.trials.get(next)?.failed.has(host);
+  return isCounted ? "failed" : "retrying";
 }
 
 /** Hosts by version and status. */

@@ -194,9 +194,9 @@ export const DIALOG_USES: readonly DialogUse[] = [
   {
     dialog: "forget-hosts",
     at: "#/hosts?standing=failed",
-    opens: ["Select all 6", "Forget"],
-    shows: /Forget 6 hosts/,
-    submit: ["Forget", "forgot 6 hosts"],
+    opens: ["Select all 5", "Forget"],
+    shows: /Forget 5 hosts/,
+    submit: ["Forget", "forgot 5 hosts"],
   },
   {
     dialog: "retry-host",

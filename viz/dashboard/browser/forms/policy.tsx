@@ -257,7 +257,12 @@ function HaltRules({ policy }: { policy: NebraskaPolicy }): ReactNode {
         />
         <Field {...count} label="Silent hosts" name="silent" defaultValue={halt.silent} />
       </div>
-      <small>A halt stops the release in every group. At least one rule is needed.</small>
+      <small>
+        A host has failed if it cannot verify or install the release, or rolls back. A download that
+        breaks off (error 9) or gets an HTTP error doesn't count: the host tries again, and only a
+        series of them halts the release. A halt stops the release in every group. At least one rule
+        is needed.
+      </small>
     </fieldset>
   );
 }

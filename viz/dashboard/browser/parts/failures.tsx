@@ -44,7 +44,7 @@ export function FailureTables({ failures, of, isHalted }: FailuresProps): ReactN
   return (
     <>
       <Section
-        title={`Failures on ${hostsText(failures.hosts)}`}
+        title={`Problems on ${hostsText(failures.hosts)}`}
         actions={
           <>
             {link("List them", {})}
@@ -80,7 +80,7 @@ export function FailureTables({ failures, of, isHalted }: FailuresProps): ReactN
         />
       </Section>{" "}
       {overview.mode === "service" && (
-        <Section title="Failures by platform">
+        <Section title="Problems by platform">
           <Table
             rows={failures.byPlatform}
             keyOf={({ platform }) => platform}

@@ -195,7 +195,7 @@ function Rollout({ rollout }: { rollout: RolloutView }): ReactNode {
         />
       )}
       {failures.length > 0 && (
-        <Section title="First failures">
+        <Section title="First problems">
           <HostTable hosts={causes?.hosts ? failures.slice(0, FIRST_FAILURES) : failures} />
         </Section>
       )}

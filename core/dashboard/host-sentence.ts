@@ -196,6 +196,6 @@ function hostWait(moment: Moment, scope: HostScope, target: Package, denial: Den
   if (until === null) return { rule: "in-no-wave" };
   const waves = wavesOf(scope.group.policy);
   if (waves.length === 0) return { rule: "throttled", until };
-  const index = waveFinder(waves, target.version)(scope.instance.host);
+  const index = waveFinder(scope.group, target.version)(scope.instance.host);
   return { rule: "later-wave", wave: index + 1, waves: waves.length, until };
 }

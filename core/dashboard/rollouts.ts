@@ -122,7 +122,7 @@ function countHosts(
   const failed: string[] = [];
   if (!isOffered(rollout)) return { counts, waves: [], failed };
   const planned = wavesOf(group.policy);
-  const waveOf = waveFinder(planned, rollout.version);
+  const waveOf = waveFinder(group, rollout.version);
   const since = wavesSince(app, group, now);
   const isStopped = rollout.status === "paused" || rollout.status === "halted";
   const waves = planned.map(({ at, share }) => ({

@@ -1,21 +1,28 @@
-import { type NebraskaPolicy, placeOf, type Wave } from "../models/update/index.js";
+import {
+  type Group,
+  hasSeat,
+  type NebraskaPolicy,
+  paceOf,
+  placeOf,
+  type Wave,
+} from "../models/update/index.js";
 
 /** The waves of a policy in the order in which they open. */
-export function wavesOf({ waves = [] }: NebraskaPolicy): Wave[] {
+export function wavesOf({ waves = [] }: Pick<NebraskaPolicy, "waves">): Wave[] {
   return waves.toSorted((a, b) => a.at - b.at);
 }
 
 /**
- * Returns a function from a host to the index of its wave; -1 if it has none. It agrees with `turnOf`, which would search
- * the lists of machines again for each host.
+ * Returns a function from a host to the index of its wave in `wavesOf`; -1 if it has none. It agrees with `turnOf`, which would
+ * search the lists of machines again for each host.
  */
-export function waveFinder(waves: readonly Wave[], version: string): (host: string) => number {
+export function waveFinder(group: Group, version: string): (host: string) => number {
+  const waves = wavesOf(paceOf(group));
   const members = waves.map(({ machines }) => machines && new Set(machines));
   return (host) => {
     const place = placeOf(host, version);
-    for (let i = 0; i < waves.length; i++) {
-      if (place < (waves[i] as Wave).share && members[i]?.has(host) !== false) return i;
-    }
-    return -1;
+    return waves.findIndex(
+      (wave, i) => hasSeat(wave, host, place) && members[i]?.has(host) !== false,
+    );
   };
 }

@@ -14,6 +14,8 @@ import {
   downloadCompleted,
   fcosGraph,
   firstCheckDelay,
+  fitWaves,
+  type NebraskaPolicy,
   nextCheckDelay,
   type OmahaManifest,
   turnOf,
@@ -85,8 +87,23 @@ const MANIFEST: OmahaManifest = {
   maxFailureCountPerUrl: null,
 };
 
-function coreos({ groups, hosts, outset: initial, version }: RolloutPlan): Family {
+/** The waves or the throttle of each group in one future. With the profile `fixed`, the service fits waves to the group's hosts. */
+export function pacesOf(
+  { groups, hosts, profile, version }: RolloutPlan,
+  seed: number,
+): Pick<NebraskaPolicy, "waves" | "throttle">[] {
+  return groups.map(({ policy }, group) => {
+    if (policy.waves === undefined || profile !== "fixed") return policy;
+    const own = [...hosts.keys()].filter((host) => hosts[host]?.group === group);
+    const ids = own.map((host) => machineIdOf(host, seed));
+    return { waves: fitWaves(policy.waves, ids, version) };
+  });
+}
+
+function coreos(plan: RolloutPlan): Family {
+  const { hosts, outset: initial, version } = plan;
   const checks = initial?.checks;
+  let future: { readonly seed: number; readonly paces: ReturnType<typeof pacesOf> } | undefined;
   return {
     hasPolicy: true,
     // The host reports the beginning and the end of the download, and the installation.
@@ -94,8 +111,9 @@ function coreos({ groups, hosts, outset: initial, version }: RolloutPlan): Famil
     interval: checks ? Math.round((checks.every[0] + checks.every[1]) / 2) : 45 * MINUTE,
     start: startEngine,
     turnOf(host, seed) {
-      const group = groups[hosts[host]?.group ?? 0];
-      return group === undefined ? null : turnOf(group.policy, machineIdOf(host, seed), version);
+      if (future?.seed !== seed) future = { seed, paces: pacesOf(plan, seed) };
+      const pace = future.paces[hosts[host]?.group ?? 0];
+      return pace === undefined ? null : turnOf(pace, machineIdOf(host, seed), version);
     },
     firstCheck: ({ generator, schedule }) => firstCheckDelay(schedule, generator),
     nextCheck: ({ generator, schedule }) => nextCheckDelay(schedule, generator, checks),

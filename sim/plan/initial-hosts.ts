@@ -22,6 +22,8 @@ export interface InitialHosts {
   readonly granted: Float64Array;
   /** 1 if the update of that grant has not ended. It never ends on a host that takes no part. */
   readonly updating: Uint8Array;
+  /** The hosts that count in the shares of waves. Absent with the profile `faithful`, which fits no waves. */
+  readonly seated?: readonly string[];
   /** When the waves began. */
   readonly wavesSince: Micros;
   /** See `Rollout`. */

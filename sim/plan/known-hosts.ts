@@ -1,5 +1,5 @@
 import { createGenerator, type Micros, nextBelow, TimeHeap } from "../../core/kernel/index.js";
-import { type NebraskaPolicy, turnOf } from "../../core/models/update/index.js";
+import { fitWaves, type NebraskaPolicy, turnOf } from "../../core/models/update/index.js";
 import { Crowd } from "./crowd.js";
 import type { Engine, Family } from "./family.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
@@ -19,6 +19,8 @@ export class KnownHosts {
   crowd!: Crowd;
   /** What decides the hosts' places in the waves. */
   version: string;
+  /** The policy, with its waves fitted to the hosts as in the service. */
+  pace: Pick<NebraskaPolicy, "waves" | "throttle">;
   /** Updates that each host has yet to end. */
   readonly hops: Uint16Array;
   /** When the updates under way are reported. */
@@ -34,6 +36,7 @@ export class KnownHosts {
     this.#initial = initial;
     this.#policy = groups[0]?.policy as NebraskaPolicy;
     this.version = version;
+    this.pace = this.#policy;
     this.#family = family;
     this.hops = initial.hops.slice();
     this.reports = new TimeHeap(initial.ids.length);
@@ -41,7 +44,7 @@ export class KnownHosts {
 
   /** Draws the hosts' durations into `times`. Of an update under way, `started` is when it is reported. */
   clear(seed: number, times: HostTimes, check: (host: number, at: Micros) => void): void {
-    const { granted, hops, ids, isVersionKnown, updating, wavesSince } = this.#initial;
+    const { granted, hops, ids, isVersionKnown, seated, updating, wavesSince } = this.#initial;
     this.engine = this.#family.start(0, seed);
     this.hops.set(hops);
     this.reports.clear();
@@ -50,11 +53,10 @@ export class KnownHosts {
     this.crowd = new Crowd(this.#policy, ids.length, this.#family.interval, generator, check);
     if (this.#turns === null || !isVersionKnown) {
       if (!isVersionKnown) this.version = String(seed);
+      const { waves } = this.#policy;
+      this.pace = waves && seated ? { waves: fitWaves(waves, seated, this.version) } : this.#policy;
       this.#turns = Float64Array.from(ids, (id) =>
-        Math.max(
-          0,
-          wavesSince + (turnOf(this.#policy, id, this.version) ?? Number.POSITIVE_INFINITY),
-        ),
+        Math.max(0, wavesSince + (turnOf(this.pace, id, this.version) ?? Number.POSITIVE_INFINITY)),
       );
     }
     const install = drawerOf(this.#initial.install, seed, "plan/install");

@@ -165,7 +165,7 @@ export class PlanRunner {
     const { groups, outset } = this.#plan;
     const [known, policy] = [this.#known, groups[0]?.policy];
     if (known === null || outset === undefined || !policy || !soakOf(policy)) return null;
-    return new SoakGate(policy, known.version, outset, {
+    return new SoakGate({ ...policy, ...known.pace }, known.version, outset, {
       after: (last, from) => this.#checkFrom(known.engine, last, from),
       wake: (host, since, at) => {
         this.#wait(host, "soaking", at - since);

@@ -139,6 +139,9 @@ export async function caseOf(
     initial: {
       ...columns,
       ...progress,
+      ...(service.config.profile === "fixed" && {
+        seated: members.filter(({ lastCheck }) => now - lastCheck < DAY).map(({ host }) => host),
+      }),
       isPublished: version === offered,
       isVersionKnown: version !== NEXT_VERSION,
       install,

@@ -146,7 +146,7 @@ export type {
   Steering,
   UpdateStats,
 } from "./service/state.js";
-export { placeOf, turnOf } from "./service/turn.js";
+export { fitWaves, hasSeat, paceOf, placeOf, turnOf } from "./service/turn.js";
 export { peekVerdict } from "./service/verdict.js";
 export {
   compareNebraskaVersions,

@@ -22,6 +22,7 @@ import { follow, hostRecord, introduce, noteBoot } from "./hosts.js";
 import type { Contact } from "./messages.js";
 import { holdOf, releaseHold } from "./promotion.js";
 import { isBlocked } from "./rollouts.js";
+import { seatNewcomer } from "./seats.js";
 import { CHECK_ROUND } from "./silence.js";
 import type { ServerState, Stray } from "./state.js";
 import {
@@ -155,6 +156,7 @@ export function askService(
   const version = refusal === null ? request.version : "";
   const known = records.hosts.get(machineId);
   if (known !== undefined) noteBoot(step, scope, known, request);
+  if (isVersion(app.dialect, version)) seatNewcomer(step, scope, machineId);
   const own = { ...request, appId: app.id, track: group.track, version };
   const { facts, response } =
     step.decided === undefined

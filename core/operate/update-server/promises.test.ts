@@ -157,7 +157,7 @@ const WAVES = {
 
 test.each([
   ["returns", 2, 1, "running"],
-  ["dies", 6, 2, "halted"],
+  ["dies", 8, 2, "halted"],
   [null, 6, 6, "done"],
 ] as const)(
   "a first wave that cannot be drained holds the next one: a release with the defect %s and %d hosts reaches %d",

@@ -8,6 +8,7 @@ import {
   type NebraskaPolicy,
   nextPackage,
   type Package,
+  paceOf,
   targetOf,
   turnOf,
   UNCOUNTED_UPDATES,
@@ -159,7 +160,7 @@ function awaitsSoak(
   if (soak === 0) return false;
   if (waves !== undefined) {
     const open = rollout.openTurn ?? Math.min(...waves.map(({ at }) => at));
-    return (turnOf(group.policy, host, rollout.version) ?? 0) > open;
+    return (turnOf(paceOf(group), host, rollout.version) ?? 0) > open;
   }
   const isAside = (id: string): boolean => hasYielded({ app, records }, id);
   const isTrying = app.instances.get(host)?.updateInProgress && !isAside(host);
@@ -295,7 +296,7 @@ export function evidenceOf(
     else if (isAway) found.absent++;
     else {
       found.pending++;
-      const turn = turnOf(policy, instance.host, rollout.version) ?? LAST_TURN;
+      const turn = turnOf(paceOf(group), instance.host, rollout.version) ?? LAST_TURN;
       if (hasYielded({ app, records }, instance.host))
         found.yieldedTurn = Math.min(found.yieldedTurn, turn);
       else found.firstTurn = Math.min(found.firstTurn, turn);

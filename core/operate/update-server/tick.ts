@@ -5,6 +5,7 @@ import { judgeByControlGroup, judgeSilence } from "./losses.js";
 import { haltingRollouts } from "./missing.js";
 import { watchPlaces } from "./places.js";
 import { halted, watchRollouts } from "./rollouts.js";
+import { seatHosts } from "./seats.js";
 import { CHECK_ROUND, MISSED_AFTER } from "./silence.js";
 import { type AppScope, appScopes, isFixed, type Step } from "./step.js";
 import { obeyStops, reviewHalts } from "./stops.js";
@@ -31,6 +32,7 @@ export function tick(step: Step): void {
     if (compares || hasNewSilence) judgeByControlGroup(step, scope);
     if (step.decided === undefined) checkHalts(step, scope);
     expire(step, scope);
+    seatHosts(step, scope);
     watchRollouts(step, scope);
   }
 }

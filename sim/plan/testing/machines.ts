@@ -29,7 +29,7 @@ import {
 import type { RollingEffect } from "../../../core/models/update/rolling.js";
 import { beginSlotWrite, finishSlotWrite } from "../../../core/models/update/slots.js";
 import { needsUpdate } from "../../../core/rules/policy/index.js";
-import { machineIdOf } from "../family.js";
+import { machineIdOf, pacesOf } from "../family.js";
 import { drawTimes, type HostTimes } from "../host-times.js";
 import { epochOf, rollingConfigOf } from "../reboots.js";
 import { PUBLISHED_AT, type RolloutPlan } from "../rollout-plan.js";
@@ -107,6 +107,11 @@ export class Machines {
         },
       ],
     });
+    // The running service does this for the hosts that it knows.
+    for (const [id, { waves }] of pacesOf(plan, seed).entries()) {
+      const group = this.#service.applications.get(APP)?.groups.get(String(id));
+      if (group && waves) group.seating = { hosts: plan.hosts.length, waves };
+    }
     this.#hosts = plan.hosts.map(({ group, version }, number) => {
       if (!needsUpdate(version, plan.version)) return null;
       const id = machineIdOf(number, seed);

@@ -138,6 +138,14 @@ export interface Group {
   counts: GroupCounts | null;
   /** Dropped when the group's channel gets another package. */
   steering?: Steering;
+  /** The waves of its policy, fitted to so many hosts. Only `updateServer` sets it, and only with waves. */
+  seating?: { readonly hosts: number; readonly waves: readonly FittedWave[] };
+}
+
+/** A wave whose `share` is the first place that it does not have. */
+export interface FittedWave extends Wave {
+  /** Hosts with later places that belong to it, because they began before others joined the group. Absent if there is none. */
+  readonly early?: readonly string[];
 }
 
 /** How an operator has changed the course of a group's rollout. */

@@ -5,7 +5,7 @@ import { nextPackage, targetOf, wavesSince } from "./floors.js";
 import type { RequestContext } from "./instances.js";
 import { type PolicyVerdict, rolloutPolicy } from "./policy.js";
 import type { Application, Group, Instance, Package, ServiceState } from "./state.js";
-import { turnOf } from "./turn.js";
+import { paceOf, turnOf } from "./turn.js";
 
 /** The versions that a host would be granted on its way to the target. */
 interface Wanted {
@@ -33,7 +33,7 @@ export function verdictOf(
         versions.some((version) => denied.has(denialKey(host, version))),
       isHalted,
       isPaused: group.steering?.isPaused === true,
-      turnAt: turnAt(turnOf(policy, host, target.version), wavesSince(app, group, now)),
+      turnAt: turnAt(turnOf(paceOf(group), host, target.version), wavesSince(app, group, now)),
       // With `fixed`, a host that asks again takes its own place.
       group: viewGroup(state, app, group, fixed ? host : null, now),
     },

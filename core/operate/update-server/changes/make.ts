@@ -2,6 +2,7 @@ import type { Change, ChangeResult } from "../change.js";
 import type { Exchanges } from "../messages.js";
 import { noteMissingHosts } from "../missing.js";
 import { syncRollouts } from "../rollouts.js";
+import { seatHosts } from "../seats.js";
 import { addActivity, appScope, appScopes, rolloutScopes, type Step } from "../step.js";
 import { obeyStops } from "../stops.js";
 import { CHANNELS } from "./channels.js";
@@ -47,8 +48,9 @@ export function makeChange(
     syncRollouts(step, scope, author);
     obeyStops(step, scope, author);
   }
-  // A resume, or a forgotten host, frees places at once.
   for (const inApp of appScopes(step.state)) {
+    seatHosts(step, inApp);
+    // A resume, or a forgotten host, frees places at once.
     if (rolloutScopes(step.state, inApp).some(({ rollout }) => rollout.missing))
       noteMissingHosts(step, inApp);
   }

@@ -193,6 +193,9 @@ function Order({ policy, onEdit }: { policy: NebraskaPolicy; onEdit: () => void 
           </div>
         ))}
       {order === "waves" && (
+        <small>A share includes the earlier waves. It is rounded down, to at least one host.</small>
+      )}
+      {order === "waves" && (
         <button
           type="button"
           disabled={rows.length >= WAVES_MAX}

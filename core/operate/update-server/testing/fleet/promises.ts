@@ -1,7 +1,7 @@
 /** Judges a service by the true state of its hosts. It reads facts, and shares no rule with the service. */
 
 import { HOUR, type Micros } from "../../../../kernel/index.js";
-import { type NebraskaPolicy, turnOf } from "../../../../models/update/index.js";
+import { type NebraskaPolicy, paceOf, turnOf } from "../../../../models/update/index.js";
 import { DEFAULT_POLICY, type ServerFact } from "../../index.js";
 import type { Host } from "./clients.js";
 import { ALL, NEW, PUBLISHED_AT, type Story } from "./story.js";
@@ -161,18 +161,23 @@ function quorum(world: World, host: Host): string | null {
 }
 
 /** Promise 2: a release that fails on every host, within the soak time, stays in the first wave and stage that have hosts. */
-function soak({ story, hosts }: World, host: Host): string | null {
+function soak({ story, hosts, state }: World, host: Host): string | null {
   const { defect } = story;
   // A group that is added again has forgotten its hosts, and in a fleet that replaces hosts a wave may be empty for a while.
   if (defect?.share !== ALL || has(story, "recreate") || story.replaced > 0) return null;
   const isLate = defect.kind === "dies" || defect.kind === "returns";
   const own = policyOf(story, host.group);
+  const groups = [...state.service.applications.values()].flatMap((app) => [
+    ...app.groups.values(),
+  ]);
+  const group = groups.find(({ id }) => id === String(host.group));
+  const pace = group === undefined ? own : paceOf(group);
   for (const other of hosts.values()) {
     const theirs = policyOf(story, other.group);
     if ((isLate && theirs.soak === undefined) || other.missedItsTurn) continue;
     if ((theirs.stage ?? Infinity) < (own.stage ?? Infinity))
       return `soak: it has passed the stage of ${other.id}`;
-    const isLater = (turnOf(own, other.id, NEW) ?? 0) < (turnOf(own, host.id, NEW) ?? 0);
+    const isLater = (turnOf(pace, other.id, NEW) ?? 0) < (turnOf(pace, host.id, NEW) ?? 0);
     if (other.group === host.group && own.soak !== undefined && isLater)
       return `soak: it has passed the wave of ${other.id}`;
   }

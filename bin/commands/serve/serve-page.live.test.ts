@@ -73,6 +73,30 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("with simulated hosts at %i px"
     await ada.sees("10 of 10 hosts run 1030.0.0");
   });
 
+  test("a wave of 30 % has three hosts of ten, and nobody follows them if they lose their power", async () => {
+    const { ada, source, wait, hosts, group, publishOnPage } = await open(width);
+    // The service compares hosts only when it has listened for two hours.
+    wait(100);
+    await publishOnPage("1030.0.0", "stable");
+    const cut = new Set<string>();
+    while (cut.size < 3) {
+      wait(0.05);
+      for (const { name, standing } of hosts()) {
+        if (standing !== "updating" || cut.has(name)) continue;
+        cut.add(name);
+        await source.control(["crash", name]);
+      }
+    }
+    wait(58);
+    await ada.page.evaluate(`location.hash = "#/rollout?id=${group().rollout}"`);
+    await ada.sees(/7 wait, 3 are silent\..* The rollout cannot end without .* All .*3 of 3 /);
+    await ada.sees(/Wave 1 .* 3 silent .*Wave 2 .* 3 waiting .*Wave 3 .* 4 waiting/);
+    await ada.inspect("simulated-missing", width);
+    wait(70);
+    await ada.sees(/Halted, because 3 of 3 updated hosts fell silent.* the silent hosts \(/);
+    await ada.inspect("simulated-missing-halt", width);
+  });
+
   test("the canary's halt stops the release in stable too, and its host may try again", async () => {
     const { ada, wait, hosts, publishOnPage } = await open(width);
     await publishOnPage("1020.0.0", "beta");

@@ -193,7 +193,7 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("with the keyboard alone, at %i
     const screens: Record<string, readonly [address: string, shows: RegExp]> = {
       overview: ["#/", /2\.0\.0 is halted in 3 groups/],
       rollouts: ["#/rollouts", /to stable \(amd64\).*to stable \(aarch64\)/],
-      rollout: ["#/rollout?id=1", /Problems on 7 hosts/],
+      rollout: ["#/rollout?id=1", /Problems on 12 hosts/],
       release: [
         `#/release?${APP}&version=2.0.0`,
         /Halted in every group.*lacks oem-vmware\.gz.*Stage 1 .*canary.*Last stage/,
@@ -334,6 +334,47 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("an operator at %i px", (width)
     await visit(`#/release?${APP}&version=3.0.0`);
     await ada.sees(`${files}/update.gz Size ${BYTES.length} bytes SHA-256 `);
     await ada.inspect("release-payload", width);
+  });
+
+  test("edits a published release to a URL that gives 404, and no host gets it until the URL is right", async () => {
+    const files = await serveFiles("/update.gz", "/moved/update.gz");
+    const fields = { url: `${files}/`, sizeBytes: BYTES.length, sha256: SHA256 };
+    const fleet = await plainFleet(2, FLATCAR.release("2.0.0", fields), FLATCAR.publish("2.0.0"));
+    const reply = async () => (await fleet.ask(omaha("m0", "1.0.0"))).updateCheck;
+    await visit(`#/releases?${APP}`, fleet);
+    await ada.activates("Edit 2.0.0");
+    await ada.fills({ URL: `${files}/gone/` });
+    await ada.activates("Save release");
+    await ada.sees("status 404");
+    await ada.inspect("edited-release", width);
+    expect(await reply()).toEqual({ status: "noupdate" });
+    await ada.fills({ URL: `${files}/moved/` });
+    await ada.activates("Save release");
+    await ada.sees("Saved the release");
+    expect(await reply()).toMatchObject({ manifest: { urls: [`${files}/moved/`] } });
+
+    await ada.activates("Edit 2.0.0");
+    await ada.fills({ "SHA-256": "ab".repeat(32), "Verify changed files": " " });
+    await ada.activates("Save release");
+    await ada.sees("waits for approval");
+    await visit("#/rollout?id=1");
+    await ada.sees("the files of the release were edited, and it waits for a new approval");
+  });
+
+  test("reads what counts as a failed host, and sees none after failed downloads", async () => {
+    await visit(GROUP, await plainFleet(4, FLATCAR.release("2.0.0"), FLATCAR.publish("2.0.0")));
+    await ada.activates("Edit policy");
+    await ada.sees(/A download that breaks off \(error 9\) .* doesn't count/);
+    await ada.fills({ "Failed hosts": "1" });
+    await ada.activates("Save policy");
+    await ada.sees("1 failed host");
+    for (const host of ["m0", "m1"]) {
+      await service.ask(omaha(host, "1.0.0"));
+      await service.ask(omaha(host, "1.0.0", { type: 3, result: 0, errorCode: 9 }));
+    }
+    await visit("#/rollout?id=1");
+    await ada.sees(/running.*; 4 wait\. 2 downloads in a row have gone wrong/);
+    await ada.inspect("failed-downloads", width);
   });
 
   test("sets the limit to 0 in safe mode, and no host is granted", async () => {

@@ -297,7 +297,6 @@ export function recordProgress({ state, now }: Step, scope: AppScope): void {
 export function watchRollouts(step: Step, scope: AppScope): void {
   recordProgress(step, scope);
   noteMissingHosts(step, scope);
-  if (step.decided !== undefined) return;
   for (const each of rolloutScopes(step.state, scope)) {
     const { group, rollout } = each;
     const mustPass = group.policy.stage !== undefined && rollout.hasPassed !== true;
@@ -310,7 +309,8 @@ function watch(step: Step, scope: RolloutScope): void {
   const { rollout } = scope;
   const evidence = evidenceOf(step, scope);
   promote(step, scope, evidence);
-  if (rollout.status === "done") return;
+  // No fact says that a stage has passed or a wave has soaked, so a recalled step must find that again too.
+  if (rollout.status === "done" || step.decided !== undefined) return;
   countRoom(step, scope);
   const { silent = 0, failed = 0, updating = 0, waiting = 0 } = rollout.progress.at(-1) ?? {};
   const hasHeardAll = silent === 0 || now - state.listeningSince > CHECK_ROUND;

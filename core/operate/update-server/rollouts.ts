@@ -258,16 +258,7 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason, eviden
     rollout.isAlsoPaused = true;
   }
   rollout.haltReason = reason;
-  const isUnnamed = reason === "silent" && step.decided === undefined;
-  const named = isUnnamed ? withSilentHosts(step, { ...scope, rollout }, evidence) : evidence;
-  report(step, scope, rollout, "halted", null, named);
-}
-
-function withSilentHosts(step: Step, scope: RolloutScope, evidence?: string): string | undefined {
-  const silent = silentHosts(step, scope, scope.rollout.version);
-  if (silent.length === 0) return evidence;
-  const names = `${hostNames(scope, silent)} took the release and fell silent`;
-  return evidence === undefined ? names : `${evidence}; ${names}`;
+  report(step, scope, rollout, "halted", null, evidence);
 }
 
 /**
@@ -384,13 +375,22 @@ export function report(
   });
   const title = `the rollout of ${version} to ${groupName(scope)}`;
   const text = author === null ? `${title} ${OWN_EVENTS[event]}` : `${event} ${title}`;
+  const details = [evidence, reason === "silent" && silenceText(step, scope, version)].filter(
+    Boolean,
+  );
   addActivity(step, {
     kind: `rollout-${event}`,
     author,
-    text: evidence ? `${text}: ${evidence}` : text,
+    text: details.length > 0 ? `${text}: ${details.join("; ")}` : text,
     appId,
     groupId,
     rollout: id,
     version,
   });
+}
+
+/** Names the hosts of a halt for silence; null if it has none, as after crash loops. */
+function silenceText(step: Step, scope: AppScope, version: string): string | null {
+  const silent = silentHosts(step, scope, version);
+  return silent.length > 0 ? `${hostNames(scope, silent)} took the release and fell silent` : null;
 }

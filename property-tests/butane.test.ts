@@ -59,8 +59,10 @@ function run(scenario: Scenario) {
   return { timeline, matching: (pattern: RegExp) => records.filter((each) => pattern.test(each)) };
 }
 
+/** Some of these configs make a unit fail for good. */
 const brokenIn = (group: object, rest: string) => {
-  const { broken, crash } = judge({ scenario: scenarioOf(group, rest), seed: 1 });
+  const scenario = scenarioOf(group, `accept: [recovery]\n${rest}`);
+  const { broken, crash } = judge({ scenario, seed: 1 });
   return crash === null ? broken : [crash];
 };
 

@@ -117,6 +117,6 @@ test.each([
   const scenario = scenarioOf(`duration: 20s
 hosts: [{ name: box, os: { version: 1.0.0 }, boot: 1s, cloud_config: ${config} }]
 processes: { bad: { exits: { after: 1s, code: 1 } } }
-expect: [${expectation}]`);
+expect: [${expectation}${command.includes("bad") ? ", { unit: bad.service, active: 0 }" : ""}]`);
   expect(judge({ scenario, seed: 1 })).toMatchObject({ broken: [], crash: null });
 });

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
 import { PROGRAM, scratch, spawned } from "../testing/program.js";
@@ -43,6 +43,7 @@ test("check tells how two leaders were elected, and writes a test that fails wit
   delete process.env.ORRERY_BUGS;
   expect(passed).toMatchObject({ code: 0 });
 
+  appendFileSync(join(out, "failure.yaml"), "# seen on Monday\n");
   const again = await orrery("check", path, ...bug, "--out", out);
   expect(again.err).toContain("replace it with --overwrite");
   expect(again.code).toBe(2);

@@ -29,4 +29,5 @@ counterfactual:
   kubernetes: { lock_expires: 30m }
   expect:
     - { hosts_on: 1010.0.0, count: 3, by: 3h }
+    - { hosts_down: 1, at: 3h }
     - { facts: kubernetes.workload-down, count: 0, during: 0s.. }

@@ -36,3 +36,4 @@ counterfactual:
             drop-ins: [{ name: 10-after.conf, content: "[Service]\nExecStopPost=/usr/bin/systemctl start db" }]
   expect:
     - { unit: db.service, active: 1, during: 2m.. }
+    - { unit: nightly.service, active: 0, during: 2m.. }

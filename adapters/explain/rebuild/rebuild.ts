@@ -1,4 +1,4 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { type Micros, RECOVERY, SECOND } from "../../../core/kernel/index.js";
 import { judge } from "../../../sim/runs/index.js";
 import { parseScenario, type Scenario, variantOf } from "../../../sim/scenario/index.js";
 import type { Problem } from "../../../viz/analysis/incident/index.js";
@@ -111,8 +111,9 @@ export function rebuild(
 
 /** The longest time without a write, for each seed. Chance matters less in a long outage, and its runs cost more. */
 function outages(scenario: Scenario, { lasted, electionTimeout }: Incident): Micros[] {
+  const unjudged = { ...scenario, allowUntested: [RECOVERY] };
   return (lasted > 15 * electionTimeout ? [1, 2, 3] : [1, 2, 3, 4, 5]).map((seed) => {
-    const { measured, crash } = judge({ scenario, seed }, false);
+    const { measured, crash } = judge({ scenario: unjudged, seed }, false);
     if (crash !== null) throw new Error(crash);
     return measured[0]?.value ?? 0;
   });

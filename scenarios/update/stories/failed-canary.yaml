@@ -13,6 +13,7 @@ releases:
 update: { version: 1010.0.0, safe_mode: true, max_updates_per_period: 10 }
 expect:
   - { facts: service.granted, count: 4.., during: 0s.. }
+  - { hosts_on: 1000.0.0, count: 3.., at: 2h }
 counterfactual:
   about: One failure stops the rollout.
   update: { halt: { failures: 1 } }

@@ -41,3 +41,4 @@ counterfactual:
   expect:
     - { quorum: held, during: 18m.. }
     - { lock_holders: 0, at: 40m }
+    - { hosts_down: 1, at: 40m }

@@ -35,3 +35,4 @@ counterfactual:
   expect:
     - { quorum: held, during: 3m.. }
     - { hosts_on: 1010.0.0, count: 1, at: 25m }
+    - { unit: etcd2.service, active: 2, at: 25m }

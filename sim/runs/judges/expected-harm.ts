@@ -120,7 +120,7 @@ function shows(expectation: Expectation, sighting: Sighting): boolean {
     case "lock-holders":
       return expectation.count.low > 0 && OF_UPDATES.includes(kind);
     case "hosts-on":
-      return isBounded(expectation.count) && OF_UPDATES.includes(kind);
+      return leavesHostsBehind(expectation, sighting.scenario) && OF_UPDATES.includes(kind);
     case "unit-steps":
       return isAboutUnit(expectation, sighting);
     case "unit-active":
@@ -130,6 +130,16 @@ function shows(expectation: Expectation, sighting: Sighting): boolean {
     default:
       return false;
   }
+}
+
+/** Whether some hosts must stay on the release with which they began, or not all may get a new one. */
+function leavesHostsBehind(
+  { version, count }: Expectation & { readonly kind: "hosts-on" },
+  { hosts }: Scenario,
+): boolean {
+  const isOld = hosts.every(({ osVersion }) => osVersion === version);
+  if (count === "all") return isOld;
+  return isOld ? count.low > 0 : count.high < hosts.length;
 }
 
 /** A unit that hangs is active, and one that keeps failing is so now and then. Both meet the count of a healthy cluster. */

@@ -76,6 +76,24 @@ test.each([
   expect(verdictOf(`${HANG}expect: [${expectation}]`) === "passed").toBe(isExpected);
 });
 
+test("hosts that keep falling back from a release fail the run, until it is withdrawn", () => {
+  const panic = update("{ kind: panic-on-boot, after: 1s }");
+  const long = { duration: "35m" };
+  expect(verdictOf(panic, long)).toMatch(/panicked on 2.0.0.*installed it again/);
+  expect(verdictOf(`${panic}  - { at: 25m, do: publish, version: 1.0.0 }`, long)).toBe("passed");
+});
+
+test.each([
+  ["{ hosts_on: 1.0.0, count: all }", true],
+  ["{ hosts_on: 2.0.0, count: 0 }", true],
+  ["{ hosts_on: 1.0.0, count: 0..3 }", false],
+  ["{ hosts_on: 2.0.0, count: 0..3 }", false],
+])("with the expectation %s, a release that fails is expected: %s", (expectation, isExpected) => {
+  const panic = update("{ kind: panic-on-boot, after: 1s }");
+  const verdict = verdictOf(`${panic}expect: [${expectation}]`, { duration: "35m" });
+  expect(verdict === "passed").toBe(isExpected);
+});
+
 test("a reboot that a scenario expects does not excuse a later one that never ends", () => {
   const reboot = "  - { at: 40s, do: reboot, hosts: node-2 }\nexpect: [{ hosts_down: 1, at: 50s }]";
   expect(verdictOf(update("{ kind: hang-on-boot }", "node-1") + reboot)).toMatch(

@@ -112,7 +112,7 @@ export function goVersion(): string | null {
 
 /**
  * Executes a run with the program `orrery`, which is a path. Returns its exit code, and the hash of its records. The header is left
- * out, because it has the paths of this checkout.
+ * out, because it has the paths of this checkout, and the judgement, because a better message changes no run.
  *
  * @throws Error with the command's output if it has written no whole log
  */
@@ -125,7 +125,8 @@ export async function hashesOfCommand(orrery: string, { options }: ProgramRun): 
     if (!log.ok) throw new Error(output);
     const hash = createHash("sha256");
     const isWhole = log.value.verify().kind === "ended";
-    for (const record of log.value.records()) hash.update(JSON.stringify(record));
+    for (const record of log.value.records())
+      hash.update(JSON.stringify({ ...record, judgement: undefined }));
     log.value.close();
     if (!isWhole) throw new Error(output);
     return `exit ${code} log ${hash.digest("hex").slice(0, 16)}`;

@@ -123,6 +123,31 @@ test.each([
   expect(fleet.rollout?.status).toBe(end);
 });
 
+test("a host that is known to sleep is missing only after twice its usual absence", () => {
+  const fleet = new Fleet({}, (before) => {
+    before.check("laptop");
+    before.wait(7 * HOUR);
+    before.check("laptop");
+  });
+  fleet.alive.set("open", "1.0.0");
+  fleet.lose("laptop");
+  fleet.live(13 * HOUR);
+  expect(fleet.rollout?.missing).toBeUndefined();
+  fleet.live(2 * HOUR);
+  expect(fleet.rollout?.missing?.hosts).toEqual(["laptop"]);
+});
+
+test("under a high limit, two missing hosts among 300 updated ones hold no other", () => {
+  const fleet = new Fleet({ maxUpdatesPerPeriod: 1_000 }, (before) => before.wait(2 * HOUR));
+  fleet.lose("x", "y");
+  for (let i = 0; i < 300; i++) {
+    fleet.check(`h${i}`);
+    fleet.alive.set(`h${i}`, "2.0.0");
+  }
+  fleet.live(90 * MINUTE);
+  expect(fleet.rollout?.missing).toMatchObject({ hosts: ["x", "y"], isHeld: false });
+});
+
 test("a stage with a missing host has not passed", () => {
   const fleet = new Fleet();
   fleet.lose("dead");

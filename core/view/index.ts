@@ -153,6 +153,7 @@ export {
   unknownHost,
 } from "./service.js";
 export { type StandInWords, standInWords } from "./stand-ins.js";
+export { subjectOf } from "./subject.js";
 export { type Holding, TRACE_FILE, TRACE_KINDS, type TraceNote } from "./trace.js";
 export { type ClaimedTransaction, transactionsIn } from "./transactions.js";
 export { type UnitVersions, type VersionChange, Versions } from "./versions.js";

@@ -1,5 +1,5 @@
 import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { errorNamed, type Fields } from "../../../core/view/index.js";
+import { errorNamed, type Fields, subjectOf } from "../../../core/view/index.js";
 import type { Guess } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import { errorOf, quoted, withError } from "./programs/said.js";
@@ -33,6 +33,10 @@ interface Burst {
   /** Other bursts of its template were dropped. */
   isPartial?: true;
   readonly template: string;
+  /** What its first line is about, such as an address. */
+  readonly subject: string;
+  /** How many of its lines have another subject. */
+  varied?: number;
   readonly message: string;
   readonly standing: LineRole;
   count: number;
@@ -152,6 +156,8 @@ export class Complaints {
     if (open !== undefined && open.guess === guess && Math.abs(entry.at - open.last) <= PAUSE_MAX) {
       open.count++;
       if (open.template !== template) open.isMixed = true;
+      if (text !== open.message && subjectOf(text) !== open.subject)
+        open.varied = (open.varied ?? 0) + 1;
       open.last = Math.max(open.last, entry.at);
       open.order = order;
       return;
@@ -165,7 +171,7 @@ export class Complaints {
     bursts.push({
       entry: copiedEntry(entry),
       // A slice would keep its whole block of the file in memory.
-      ...structuredClone({ template, message: quoted(text) }),
+      ...structuredClone({ template, subject: subjectOf(text), message: quoted(text) }),
       guess,
       level,
       error,
@@ -198,7 +204,7 @@ export class Complaints {
   facts(calm: ReadonlyMap<string, number>): Kept[] {
     return [...this.#bursts.values()].flatMap((bursts) =>
       bursts.filter(isWorthKeeping).map((burst, earlier) => {
-        const { entry, guess, last, order, template: _, ...told } = burst;
+        const { entry, guess, last, order, template: _, subject: __, ...told } = burst;
         const { program, unit, host, at } = entry;
         const isOfContainer = program !== "" && entry.pid === "" && entry.hostFrom !== "line";
         const data = {

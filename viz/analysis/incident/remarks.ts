@@ -1,5 +1,6 @@
-import { formatCount, listNames, shortened } from "../../../core/view/index.js";
+import { listNames, shortened } from "../../../core/view/index.js";
 import type { Story, StoryLine, StoryStep, ToldCause } from "./problems/problem.js";
+import { repeatsText } from "./real/repeats.js";
 import { testLine } from "./tested/index.js";
 
 /** What follows the steps of a story, a line each: its cause with what that rests on, the next step, and what is not known. */
@@ -26,11 +27,9 @@ export const claimText = ({ text, basis }: StoryStep): string =>
 const QUOTE_MAX = 400;
 
 /** A complaint after its place and its count. */
-export function lineText(
-  { file, line, text, count, to, silent }: StoryLine,
-  time: (at: number) => string,
-): string {
-  const often = count === 1 ? "" : ` (${formatCount(count)} times, until ${time(to)})`;
+export function lineText(quote: StoryLine, time: (at: number) => string): string {
+  const { file, line, text, count, to, silent } = quote;
+  const often = count === 1 ? "" : ` (${repeatsText(quote)}, until ${time(to)})`;
   const silence = silent === undefined ? "" : ` (${silent} then fell silent, until ${time(to)})`;
   return `${file}:${line}${silence || often}  ${shortened(text.replace(/\s+/g, " "), QUOTE_MAX)}`;
 }

@@ -147,6 +147,10 @@ export interface StoryLine extends Source {
   readonly host: string;
   /** How many lines have this template. */
   readonly count: number;
+  /** How many of them may be about something else than this line, such as another address. Absent if none is. */
+  readonly similar?: number;
+  /** More lines may say the same as this one than `count` and `similar` show. */
+  readonly isLowerBound?: true;
   /** When the first of them was logged. */
   readonly from: Micros;
   /** When the last of them was logged. */

@@ -286,7 +286,3 @@ export function causeIn(
   const hasGoneOn = /info|warning/.test(level) && count === 1 && !isLast;
   return isFatal || (isOfCluster && !hasGoneOn) ? (error?.cause ?? "") : "";
 }
-
-/** The lines of some complaints that are known to be like the quoted ones. */
-export const countOf = (all: readonly Complaint[]): number =>
-  all.reduce((sum, { fact }) => sum + (fact.data.isMixed === true ? 1 : fact.fields.count), 0);

@@ -11,7 +11,9 @@ import {
 } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
 import { askedTime } from "./asked-time.js";
+import { complaintsOf } from "./complaints.js";
 import { quoteOf, sourceOf } from "./imported.js";
+import { countRepeats } from "./repeats.js";
 
 type Changed = LoggedFact<"log.changed">;
 
@@ -67,7 +69,7 @@ interface WriterChange {
 export const writerChanges = (timeline: Timeline): WriterChange[] =>
   (alarmingEpisode(timeline) ?? []).map((fact) => {
     const { count, isAlarming, isTrouble, lasted } = fact.fields;
-    const quote = `${count > 1 ? `${count}× ` : ""}${printable(sourceOf(fact)?.text ?? "")}`;
+    const quote = `${count > 1 ? `${count} like: ` : ""}${printable(sourceOf(fact)?.text ?? "")}`;
     return {
       writer: writerOf(fact) || "the log",
       from: fact.at,
@@ -111,7 +113,9 @@ export function changedLines(timeline: Timeline, during: Span | null): StoryLine
   const rows =
     [alarmingEpisode(timeline) ?? [], ...episodesOf(timeline)].find((each) => each.some(isThen)) ??
     [];
-  return rows.toSorted((a, b) => a.fields.rank - b.fields.rank).flatMap(storyLineOf);
+  return rows
+    .toSorted((a, b) => a.fields.rank - b.fields.rank)
+    .flatMap((fact) => storyLineOf(timeline, fact));
 }
 
 /** An alert is about this time before it. */
@@ -124,13 +128,21 @@ export function recentChanges(timeline: Timeline): StoryLine[] {
     .flat()
     .filter(({ at }) => at >= end - BEFORE_ALERT)
     .sort((a, b) => a.at - b.at)
-    .flatMap(storyLineOf);
+    .flatMap((fact) => storyLineOf(timeline, fact));
 }
 
-function storyLineOf(fact: Changed): StoryLine[] {
+function storyLineOf(timeline: Timeline, fact: Changed): StoryLine[] {
   const source = sourceOf(fact);
   if (source === null) return [];
   const { host, at, fields } = fact;
   const line = { ...source, host, count: fields.count, from: at, to: at + fields.lasted };
-  return [isSilence(fact) ? { ...line, count: 1, silent: writerOf(fact) } : line];
+  if (isSilence(fact)) return [{ ...line, count: 1, silent: writerOf(fact) }];
+  if (fields.count === 1) return [line];
+  // Changes are counted by their template alone. Only a complaint of the same lines knows which of them say the same.
+  const complaint = complaintsOf(timeline).find((one) => {
+    const first = one.fact.fields.count === fields.count ? sourceOf(one.fact) : null;
+    return first?.file === source.file && first.line === source.line;
+  });
+  const repeats = complaint ? countRepeats(complaint, [complaint]) : { similar: fields.count - 1 };
+  return [{ ...line, ...repeats }];
 }

@@ -20,7 +20,6 @@ import {
   causeIn,
   complaintsNear,
   complaintsOf,
-  countOf,
   isOfPod,
   magnitudeOf,
   UPDATING,
@@ -31,6 +30,7 @@ import { COURSES } from "./course.js";
 import { said } from "./host-facts.js";
 import { quoteOf, sourceOf } from "./imported.js";
 import { isBackground, isEarlier } from "./present.js";
+import { countRepeats, repeatsText } from "./repeats.js";
 
 /** Whether one of some units is that of its program. The tag may have a letter more, as `dockerd` does. */
 export const isOfUnit = ({ fact, program }: Complaint, units: readonly string[]): boolean =>
@@ -109,10 +109,11 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const last = Math.max(...all.map((one) => one.from + one.fact.fields.lasted));
   const lasted = last - from < SECOND ? "" : ` in ${formatDuration(last - from)}`;
   const least = all.some((one) => one.fact.data.isPartial === true) ? "at least " : "";
+  const repeats = countRepeats(first, all);
   const times =
-    countOf(all) < count
+    repeats.count < count
       ? `among ${least}${formatCount(count)} complaints of several kinds`
-      : `${least}${formatCount(count)} times`;
+      : repeatsText(repeats);
   const often = count === 1 ? "" : ` (${times}${lasted})`;
   const named = hosts.filter((host) => host !== program && host !== UNNAMED_HOST);
   const words = quoteOf(printable(fact.fields.message));

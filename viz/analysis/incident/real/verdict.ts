@@ -15,20 +15,14 @@ import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
 import type { RootCause } from "../rules/root-cause.js";
 import { concernOf } from "./alarms.js";
-import {
-  byWeight,
-  type Complaint,
-  complaintsNear,
-  complaintsOf,
-  countOf,
-  weightOf,
-} from "./complaints.js";
+import { byWeight, type Complaint, complaintsNear, complaintsOf, weightOf } from "./complaints.js";
 import { COURSES } from "./course.js";
 import { isPaste, sourceOf } from "./imported.js";
 import { unsettledPods } from "./listed.js";
 import { changedLines, changeProblem } from "./log-changes.js";
 import { openFailures, unfinishedBoots } from "./open-failures.js";
 import { allReady, isBackground, isCleared } from "./present.js";
+import { countRepeats } from "./repeats.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
 
 const LINES_MAX = 3;
@@ -122,7 +116,7 @@ function complaintLines(
     return lastLines(timeline);
   const quotesAll = kind === "unknown" && isPaste(timeline);
   const others = quotesAll ? unusualComplaints(timeline).sort(byWeight) : [];
-  const groups: Complaint[][] = [];
+  const groups: [Complaint, ...Complaint[]][] = [];
   for (const one of new Set([...near, ...others])) {
     // Beside a known cause, a passing or routine warning is noise.
     const { level, standing } = one.fact.fields;
@@ -131,17 +125,18 @@ function complaintLines(
       (standing === "routine" || (level === "warning" && !one.marks.repeated)) &&
       (one.error === null || (isOver && one.error.cause === ""));
     if (isPassing && cause !== undefined && cause.kind !== "unknown") continue;
-    const group = groups.find(([first = one]) => isAlike(first, one));
+    const group = groups.find(([first]) => isAlike(first, one));
     if (group !== undefined) group.push(one);
     else if (groups.length < (quotesAll ? PASTED_LINES_MAX : LINES_MAX)) groups.push([one]);
   }
   const quotes = groups.flatMap((group) => {
-    const source = group[0] && sourceOf(group[0].fact);
-    const count = countOf(group);
+    const [first] = group;
+    const source = sourceOf(first.fact);
+    const repeats = countRepeats(first, group);
     const from = group.reduce((at, one) => Math.min(at, one.from), timeline.duration);
     const to = group.reduce((at, one) => Math.max(at, one.from + one.fact.fields.lasted), 0);
     const course = COURSES.find((each) => group.some((one) => one.course === each)) ?? "over";
-    return source ? [{ ...source, host: group[0]?.host ?? "", count, from, to, course }] : [];
+    return source ? [{ ...source, host: first.host, ...repeats, from, to, course }] : [];
   });
   const isNew = ({ file, line }: StoryLine): boolean =>
     !quotes.some((quote) => quote.file === file && quote.line === line);

@@ -46,6 +46,8 @@ export interface Digest {
   /** Members that could fail in addition at the worst moment, and how long it is none or less. */
   readonly margin: number;
   readonly marginZero: Micros;
+  /** When the quorum is first lost, and the numbers of the hosts whose members are down then. */
+  readonly quorumLoss?: { readonly at: Micros; readonly hosts: readonly number[] } | undefined;
   readonly waited: ReadonlyMap<HostWait, Micros>;
   /** Percentiles of the hosts' times. */
   readonly granted: Float64Array;
@@ -197,7 +199,7 @@ function quorumOf(
   { back, down }: SampledRollout,
   seed: number,
   failures: Failures | null,
-): { readonly margin: number; readonly marginZero: Micros } {
+): Pick<Digest, "margin" | "marginZero" | "quorumLoss"> {
   const members = plan.hosts.flatMap(({ isMember }, host) => (isMember ? [host] : []));
   const changes: Change[] = [];
   let first = Number.POSITIVE_INFINITY;
@@ -234,6 +236,7 @@ function quorumOf(
   let margin = spare;
   let least = spare;
   let marginZero = 0;
+  let quorumLoss: Digest["quorumLoss"];
   // A member may fail during its own reboot.
   const gone = new Uint8Array(members.length);
   changes.forEach(({ at, by, member }, i) => {
@@ -242,8 +245,9 @@ function quorumOf(
     if (before === 0) margin--;
     else if (before === 1 && by === 1) margin++;
     least = Math.min(least, margin);
+    if (margin < 0) quorumLoss ??= { at, hosts: members.filter((_, each) => gone[each]) };
     const next = changes[i + 1]?.at ?? at;
     if (margin <= 0) marginZero += next - at;
   });
-  return { margin: least, marginZero };
+  return { margin: least, marginZero, quorumLoss };
 }

@@ -3,13 +3,8 @@ import type { Assumption, RolloutForecast, WithoutRule } from "../../core/operat
 import { exactDuration } from "../../core/view/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import type { Digest } from "./digest.js";
-import {
-  exampleOf,
-  type ForecastOptions,
-  forecastOf,
-  plansWithoutRules,
-  withoutRule,
-} from "./forecast.js";
+import { chooseExamples, exampleOf } from "./examples.js";
+import { type ForecastOptions, forecastOf, plansWithoutRules, withoutRule } from "./forecast.js";
 import type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 import { PlanRunner } from "./plan-runner.js";
 import { remarksOn } from "./remarks.js";
@@ -66,24 +61,26 @@ export async function forecastRollout(
     without.push(withoutRule(rule, await run(other, few)));
   }
   const forecast = forecastOf(plan, options, digests, without);
-  // The example is the first future that doesn't finish, so that `never` explains the verdict.
-  const unfinished = digests.findIndex(({ troubles }) =>
-    troubles.some(({ kind }) => kind === "hang"),
+  const judged = await judge({ plan, doubts }, forecast, digests, options.limits, run);
+  const broken = judged.limits.filter(({ holds, isUnknown }) => !holds && !isUnknown);
+  const [first, ...more] = chooseExamples(
+    plan,
+    options,
+    digests,
+    broken.map(({ limit }) => limit),
   );
-  const exampleSeed =
-    seed +
-    Math.max(0, unfinished < 0 ? digests.findIndex(({ missing }) => missing > 0) : unfinished);
   const again = new PlanRunner(plan);
-  const example = again.run(exampleSeed);
+  const example = again.run(first.seed);
   return {
     ...forecast,
-    ...(await judge({ plan, doubts }, forecast, digests, options.limits, run)),
+    ...judged,
     pods,
     ...(downtime && { downtime }),
     ...(plan.drains?.restarts && { isRestart: true }),
     never: neverUpdated(plan, again, example),
     remarks: remarksOn(plan, digests, forecast),
-    example: exampleOf(plan, example, exampleSeed),
+    example: exampleOf(plan, example, first),
+    moreExamples: more.map((other) => exampleOf(plan, again.run(other.seed), other)),
     assumptions: [
       ...assumptionsOf(plan, options, measured),
       ...waits.map((what) => ({ what, value: "pass at once", flag: "" })),

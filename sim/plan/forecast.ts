@@ -2,7 +2,6 @@ import { DAY, type Micros } from "../../core/kernel/index.js";
 import { readyPodsOf } from "../../core/models/kubernetes/index.js";
 import {
   type Curve,
-  type Example,
   type Limit,
   type PlannedWait,
   type Range,
@@ -16,7 +15,7 @@ import {
 import type { DriverPolicy } from "../../core/operate/rollout/index.js";
 import { soakOf } from "../../core/operate/update-server/index.js";
 import { quorumOf } from "../../core/rules/policy/index.js";
-import type { HostWait, SampledRollout } from "./course.js";
+import type { HostWait } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
 import { PlanRunner } from "./plan-runner.js";
 import { hasMemberDown, type RolloutPlan } from "./rollout-plan.js";
@@ -36,7 +35,8 @@ export interface ForecastOptions extends Questions {
 export type Forecast = Omit<
   RolloutForecast,
   | ("verdict" | "unknown" | "never" | "remarks" | "limits")
-  | ("pods" | "assumptions" | "leftOut" | "warnings" | "rules" | "timezone" | "example")
+  | ("pods" | "assumptions" | "leftOut" | "warnings" | "rules" | "timezone")
+  | ("example" | "moreExamples")
 >;
 
 /** Executes a plan with several seeds, from `first` on. */
@@ -256,23 +256,8 @@ export function curveOf(digests: readonly Digest[], read: (digest: Digest) => Fl
   });
 }
 
-/** Returns the times of each host in one future. */
-export function exampleOf({ hosts }: RolloutPlan, future: SampledRollout, seed: number): Example {
-  const list = (times: Float64Array) => Array.from(times, finite);
-  return {
-    seed,
-    names: hosts.map(({ name }) => name),
-    zones: hosts.map(({ zone }) => zone),
-    granted: list(future.granted),
-    installed: list(future.installed),
-    drained: list(future.drained),
-    down: list(future.down),
-    up: list(future.up),
-    ...(future.waves && { waves: hosts.map((_, host) => future.waves?.get(host) ?? null) }),
-  };
-}
-
-function finite(time: number): number | null {
+/** Null for what never happens. */
+export function finite(time: number): number | null {
   return Number.isFinite(time) ? time : null;
 }
 

@@ -76,7 +76,7 @@ describe.skipIf(isSkipped)("the page of", () => {
     expect(await page.evaluate("document.title")).toBe("Logs of etcd-1 to etcd-3");
     await atBothWidths(reader, "outage", async () => {
       await reader.sees(/→ What led to it 04:05:22\.871 etcd-3 had a full disk/);
-      await reader.sees(/More lines of the logs .*prober detected unhealthy status/);
+      await reader.sees(/More lines of the logs .*\(10 times, and 14 similar lines, .*10\.0\.0\.2/);
       const listed = await page.evaluate(
         `document.querySelectorAll("#record-list tbody tr").length`,
       );
@@ -120,6 +120,9 @@ describe.skipIf(isSkipped)("the page of", () => {
     await atBothWidths(reader, "rollout", async () => {
       await reader.sees(
         /loses its quorum in \d+ % of the runs\. Then at most 1 of 3 members is up/,
+      );
+      await reader.sees(
+        /Schedule .* In this run etcd loses its quorum at .*, while \S+ and \S+ are down/,
       );
       await reader.finds(`document.querySelector(".members b[style*='--bad']")`);
     });

@@ -131,8 +131,10 @@ export interface RolloutForecast {
   readonly limits: readonly LimitResult[];
   /** When each share of the hosts reaches each stage. */
   readonly curves: Curves;
-  /** One of the futures, host by host: the first that hangs or is incomplete, if one is. */
+  /** One of the futures, host by host: the first with the gravest kind of harm that any has. */
   readonly example: Example;
+  /** Further futures, each with a kind of harm that the ones before it lack. */
+  readonly moreExamples: readonly Example[];
   /** Kubernetes restarts on each host, in place of a reboot. */
   readonly isRestart?: true;
   /** The durations and rates that the plan assumes. */
@@ -277,6 +279,8 @@ export interface Curves {
 export interface Example {
   /** The seed of this future. */
   readonly seed: number;
+  /** What goes wrong in it, the gravest first. */
+  readonly harms: readonly ExampleHarm[];
   /** The names of the hosts. */
   readonly names: readonly string[];
   /** The zone of each host; null if it is unknown. */
@@ -294,6 +298,35 @@ export interface Example {
   /** The wave in which it began, counted from 0. Absent unless the plan predicts `orrery rollout`. */
   readonly waves?: readonly (number | null)[];
 }
+
+/** Something that goes wrong in one future. */
+export type ExampleHarm =
+  | {
+      /** Drains hang, or whole groups or workloads are down. */
+      readonly kind: "hang" | "groups" | "workloads";
+      /** The names of those hosts, groups or workloads. */
+      readonly names: readonly string[];
+    }
+  | {
+      /** Hosts never get the release, although no drain hangs. */
+      readonly kind: "incomplete";
+      /** Their number. */
+      readonly missing: number;
+    }
+  | {
+      /** Etcd loses its quorum. */
+      readonly kind: "quorum";
+      /** When it first does. */
+      readonly at: Micros;
+      /** The members that are down then, also by a failure of their own. */
+      readonly names: readonly string[];
+    }
+  | {
+      /** The future exceeds a limit that the forecast does not keep. */
+      readonly kind: "limit";
+      /** That limit. */
+      readonly limit: Limit;
+    };
 
 export interface Assumption {
   /** What is assumed, such as `reboot`. */

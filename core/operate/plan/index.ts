@@ -5,6 +5,7 @@ export {
   type Assumption,
   type Curve,
   type Example,
+  type ExampleHarm,
   type ImpliedDriver,
   isWithin,
   type Limit,

@@ -96,6 +96,22 @@ test.skipIf(isSkipped)(
   },
 );
 
+test("each schedule says what goes wrong in its run, and the pictures name the same seed", () => {
+  const { example } = evenForecast(5);
+  const lost = { kind: "quorum", at: 0, names: ["host-1", "host-2"] } as const;
+  const html = pageOf([
+    evenForecast(5, {
+      example: { ...example, seed: 7, harms: [lost] },
+      moreExamples: [{ ...example, seed: 9, harms: [{ kind: "groups", names: [HOSTILE] }] }],
+    }),
+  ]);
+  expect(html).toContain(
+    "In this run etcd loses its quorum at 2026-01-05 09:00, while host-1 and host-2 are down.",
+  );
+  expect(html).toContain("In the run of seed 7, one of 100.");
+  expect(html).toContain("In the run of seed 9 all hosts of &lt;/script&gt;");
+});
+
 test("hosts of another OS are not said to run the release", () => {
   const html = pageOf([evenForecast(5, { done: 4, skipped: ["host-1"] })]);
   expect(html).toContain(

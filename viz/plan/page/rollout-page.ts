@@ -9,7 +9,7 @@ import { endOf } from "./counts.js";
 import { downPlot, quorumPicture, zoneBars } from "./down.js";
 import { heatMap, hostsPerRow } from "./heat-map.js";
 import { note, rowsList } from "./rows.js";
-import { scheduleTable, troublesTable } from "./schedule.js";
+import { schedules, troublesTable } from "./schedule.js";
 import { statesKey, statesPlot, statesTrack } from "./states.js";
 import { waitsBar } from "./waits.js";
 
@@ -102,7 +102,7 @@ function policySection(forecast: RolloutForecast, i: number): PageSection {
       tag("h3", {}, "Rules"),
       rowsList(forecast.rules.map(({ value, what }) => [what, value])),
       pictures,
-      scheduleTable(forecast),
+      schedules(forecast),
     ].join(""),
   };
 }
@@ -129,7 +129,7 @@ function terminalRows(forecast: RolloutForecast): Html {
 }
 
 function policyPictures(forecast: RolloutForecast, i: number): Html {
-  const { done, futures, quorum, seed } = forecast;
+  const { done, example, futures, quorum } = forecast;
   const end = endOf(forecast);
   const size = hostsPerRow(forecast);
   const before = done === 0 ? "" : ` Without the ${counted(done, "host")} that ran it before.`;
@@ -139,7 +139,7 @@ function policyPictures(forecast: RolloutForecast, i: number): Html {
     statesPlot(forecast, end),
     tag("p", { class: "told", "data-track": i }),
     tag("h3", {}, size === 1 ? "Host by host" : `Groups of up to ${size} hosts`),
-    note(`In the run of seed ${seed}, one of ${futures}.${before}`),
+    note(`In the run of seed ${example.seed}, one of ${futures}.${before}`),
     heatMap(forecast, end),
     tag("h3", {}, "Hosts down at the same time"),
     note(

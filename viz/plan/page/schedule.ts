@@ -1,6 +1,8 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RolloutForecast } from "../../../core/operate/plan/index.js";
-import { type Html, tag } from "../../page/index.js";
+import type { Example, ExampleHarm, RolloutForecast } from "../../../core/operate/plan/index.js";
+import { counted, listNames, plural } from "../../../core/view/index.js";
+import { type Html, plain, tag } from "../../page/index.js";
+import { limitText } from "../rollout-text.js";
 import { percent, TROUBLES, whyText } from "../verdict-text.js";
 import { note } from "./rows.js";
 import { table } from "./table.js";
@@ -15,17 +17,61 @@ export function troublesTable({ hangs, troubles }: RolloutForecast): Html {
   return `${tag("h3", {}, "Pods that block or have no place")}${table(heads, rows, (row) => row)}`;
 }
 
-/** Lists when each host is drained, down and back in one future. Hosts that never get the release come first. */
-export function scheduleTable(forecast: RolloutForecast): Html {
-  const { example, futures, never, start, timezone } = forecast;
-  const reasons = new Map(never.flatMap(({ hosts, why }) => hosts.map((host) => [host, why])));
+type Clock = (at: Micros | null | undefined) => string;
+
+/** Shows the run with the gravest harm, and below it, folded, a run for each other kind of harm. */
+export function schedules(forecast: RolloutForecast): Html {
+  const { example, futures, moreExamples, never, start, timezone } = forecast;
   const format = new Intl.DateTimeFormat("sv-SE", {
     timeZone: timezone === "Factory" ? "UTC" : timezone,
     dateStyle: "short",
     timeStyle: "short",
   });
-  const time = (at: Micros | null = null): string =>
-    at === null ? "" : format.format((start + at) / 1_000);
+  const time: Clock = (at) => (at == null ? "" : format.format((start + at) / 1_000));
+  const first = scheduleTable(example, never, time);
+  if (first === "") return "";
+  const harmsText = ({ harms }: Example): string =>
+    harms.map((harm) => harmText(harm, time)).join("; ");
+  return [
+    tag("h3", {}, "Schedule"),
+    note(`Times are in ${timezone}, and those of seed ${example.seed}, one of ${futures} runs.`),
+    example.harms.length === 0
+      ? ""
+      : tag("p", { class: "bad" }, plain(`In this run ${harmsText(example)}.`)),
+    first,
+    ...moreExamples.map((other) =>
+      tag(
+        "details",
+        {},
+        tag("summary", {}, plain(`In the run of seed ${other.seed} ${harmsText(other)}.`)),
+        scheduleTable(other, [], time),
+      ),
+    ),
+  ].join("");
+}
+
+function harmText(harm: ExampleHarm, time: Clock): string {
+  switch (harm.kind) {
+    case "hang":
+      return `the drain of ${listNames(harm.names)} hangs`;
+    case "incomplete":
+      return `${counted(harm.missing, "host")} never ${plural(harm.missing, "finishes", "finish")}`;
+    case "quorum":
+      return `etcd loses its quorum at ${time(harm.at)}, while ${listNames(harm.names)} ${plural(harm.names.length, "is", "are")} down`;
+    case "groups":
+      return `all hosts of ${listNames(harm.names)} are down at once`;
+    case "workloads":
+      return `${listNames(harm.names)} ${plural(harm.names.length, "has", "have")} no ready pod for some time`;
+    case "limit":
+      return `the limit "${limitText(harm.limit)}" is exceeded`;
+    default:
+      return harm satisfies never;
+  }
+}
+
+/** Lists when each host is drained, down and back in one future; "" if none is. Hosts that never get the release come first. */
+function scheduleTable(example: Example, never: RolloutForecast["never"], time: Clock): Html {
+  const reasons = new Map(never.flatMap(({ hosts, why }) => hosts.map((host) => [host, why])));
   const hosts = example.names.flatMap((name, host) => {
     const down = example.down[host] ?? null;
     const why = reasons.get(name);
@@ -34,13 +80,11 @@ export function scheduleTable(forecast: RolloutForecast): Html {
   });
   if (hosts.length === 0) return "";
   hosts.sort((a, b) => a.order - b.order);
-  const rows = table(["Host", "Zone", "Drain", "Down", "Back"], hosts, ({ host, name, why }) => [
+  return table(["Host", "Zone", "Drain", "Down", "Back"], hosts, ({ host, name, why }) => [
     name,
     example.zones[host] ?? "",
     time(example.drained[host]),
     time(example.down[host]),
     why === undefined ? time(example.up[host]) : `never: ${why}`,
   ]);
-  const about = `Times are in ${timezone}, and those of seed ${example.seed}, one of ${futures} runs.`;
-  return `${tag("h3", {}, "Schedule")}${note(about)}${rows}`;
 }

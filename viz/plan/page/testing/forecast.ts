@@ -54,8 +54,10 @@ export function evenForecast(
     remarks: [],
     limits: [],
     curves: { granted: curve(0), installed: curve(HOUR), running: curve(2 * HOUR) },
+    moreExamples: [],
     example: {
       seed: 1,
+      harms: [],
       names: Array.from({ length: hosts }, (_, host) => name(host)),
       zones: Array.from({ length: hosts }, () => "a"),
       granted: times(0),

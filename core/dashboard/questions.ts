@@ -49,10 +49,12 @@ export interface Outlook {
   readonly done: Range | null;
   /** Hosts that run a bad release when somebody notices it. */
   readonly exposed: Range;
-  /** Hosts that have got a release which fails everywhere, when the halt rules stop it. Null if nothing stops it. */
+  /** Hosts that have got a release which fails everywhere, when the halt rules or the policy stop it. Null if nothing does. */
   readonly exposedUntilHalt: Range | null;
-  /** The same for a release that kills each host after its first check. Null without a control group, as in profile `faithful`. */
+  /** The same for a release that kills each host after its first check. Null if nothing stops it, as without a control group in profile `faithful`. */
   readonly exposedUntilMissed?: Range | null;
+  /** Why no release reaches all hosts, be it good or bad, in a sentence. Absent if a good one does. */
+  readonly heldBy?: string;
   /** What limits the rollout, in sentences; the most important first. */
   readonly limits: readonly string[];
   readonly band: ForecastBand;

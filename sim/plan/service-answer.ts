@@ -1,6 +1,6 @@
 import type { ForecastAnswer, Outlook } from "../../core/dashboard/index.js";
 import { type NebraskaPolicy, UTC_TABLE } from "../../core/models/update/index.js";
-import { rangeOf } from "../../core/operate/plan/index.js";
+import { type Range, rangeOf } from "../../core/operate/plan/index.js";
 import { DEFAULT_HALT, type ForecastBand } from "../../core/operate/update-server/index.js";
 import type { HostWait } from "./course.js";
 import { type Digest, digestOf } from "./digest.js";
@@ -72,20 +72,24 @@ function outlookOf(
   const without = (done === null ? [] : plansWithoutRules(plan)).map(([rule, other]) =>
     withoutRule(rule, execute(asked, other, FOR_RULE)),
   );
-  const obstacles = good.flatMap(({ obstacle }) => obstacle ?? []).slice(0, 1);
+  const [obstacle] = done === null ? good.flatMap((each) => each.obstacle ?? []) : [];
+  const heldBy = obstacle && neverText(asked, policy, obstacle);
+  // A release that some hosts never get is stopped too, although no rule halts it.
+  const reachedIfStopped = (outcomes: readonly Outcome[]): Range | null =>
+    outcomes.some(({ got, isHalted }) => isHalted || got === 0 || got < asked.counts.needing)
+      ? rangeOf(outcomes.map(({ got }) => got))
+      : null;
   const outlook: Outlook = {
     sentence: sentenceOf(asked, policy, done, missing),
     done,
     exposed: rangeOf(good.map(({ badRunning }) => asked.counts.done + badRunning)),
-    exposedUntilHalt: bad.some(({ isHalted }) => isHalted)
-      ? rangeOf(bad.map(({ got }) => got))
-      : null,
+    exposedUntilHalt: reachedIfStopped(bad),
     exposedUntilMissed:
-      asked.profile === "fixed" ? rangeOf(good.map(({ untilMissed }) => untilMissed)) : null,
-    limits:
-      done === null
-        ? obstacles.map((wait) => neverText(asked, policy, wait))
-        : limitsOf(asked, policy, done, without),
+      asked.profile === "fixed"
+        ? rangeOf(good.map(({ untilMissed }) => untilMissed))
+        : reachedIfStopped(good),
+    ...(heldBy && { heldBy }),
+    limits: done === null ? [heldBy ?? []].flat() : limitsOf(asked, policy, done, without),
     band: bandFrom(asked, good),
   };
   return [outlook, good.length];

@@ -60,6 +60,9 @@ function capText({ maxUpdatesPerPeriod: cap, periodInterval }: NebraskaPolicy): 
 
 /** Says why hosts never get the release. */
 export function neverText({ counts }: ServiceCase, policy: NebraskaPolicy, wait: HostWait): string {
+  // The wait is only the first rule that denies a host at the horizon, such as office hours.
+  if (policy.maxUpdatesPerPeriod === 0 && wait !== "updates-disabled")
+    return "The limit of updates is 0.";
   const slow = `The rollout takes more than a year with ${capText(policy)}.`;
   const places = policy.safeMode ? 1 : policy.maxUpdatesPerPeriod;
   const texts: Partial<Record<HostWait, string | false>> = {
@@ -67,8 +70,7 @@ export function neverText({ counts }: ServiceCase, policy: NebraskaPolicy, wait:
     "rollout-halted": "The failed or silent hosts so far are enough for a halt rule.",
     "not-its-turn": "The waves don't include every host. Add a wave of 100 %.",
     "max-timed-out": "Safe mode stops the rollout, because updates take longer than the timeout.",
-    "max-updates-per-period":
-      policy.maxUpdatesPerPeriod === 0 ? "The limit of updates is 0." : slow,
+    "max-updates-per-period": slow,
     "max-concurrent":
       counts.stuck >= places
         ? "Hosts that went silent during an update take up the limit. Repair or forget them."

@@ -83,6 +83,20 @@ test.each([
 });
 
 test.each([
+  [{ updatesEnabled: false }, "disabled"],
+  [{ maxUpdatesPerPeriod: 0 }, "limit of updates is 0"],
+  [{ maxUpdatesPerPeriod: 0, officeHours: true }, "limit of updates is 0"],
+])("with %j a bad release reaches no host, and the answer says why", async (rules, why) => {
+  const stage = await prepared(UNLIMITED);
+  const { proposed } = await stage.forecast({ ...GROUP, policy: { ...UNLIMITED, ...rules } });
+  expect(proposed).toMatchObject({
+    exposedUntilHalt: { high: 0 },
+    exposedUntilMissed: { high: 0 },
+    heldBy: expect.stringContaining(why),
+  });
+});
+
+test.each([
   {},
   { maxUpdatesPerPeriod: 10 },
   { soak: HOUR },

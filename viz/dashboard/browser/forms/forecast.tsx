@@ -41,15 +41,26 @@ function undoneText({ hosts, running }: Outlook["band"]): string {
   return (running.at(-1)?.low ?? null) === null ? "never" : "perhaps never";
 }
 
+/** How far a bad release gets. If it gets nowhere, that is no merit of the halt rules. */
+function reach(hosts: Range | null | undefined, heldBy: string | undefined): ReactNode {
+  if (!hosts) return <strong>nothing halts it</strong>;
+  return (
+    <>
+      {figure(hosts, hostsText, formatCount)}
+      {hosts.high === 0 && heldBy && <small>{heldBy}</small>}
+    </>
+  );
+}
+
 const rowsOf = ({ foundAfter }: Assumptions): Record<string, (outlook: Outlook) => ReactNode> => ({
   "Done after": ({ done, band }) =>
     done ? figure(done, roughly) : <strong>{undoneText(band)}</strong>,
   [`Get a bad release that is noticed after ${roughly(foundAfter)}`]: ({ exposed }) =>
     figure(exposed, hostsText, formatCount),
-  "Get a failing release before it halts": ({ exposedUntilHalt: hosts }) =>
-    hosts ? figure(hosts, hostsText, formatCount) : <strong>nothing halts it</strong>,
-  "Get a release that kills hosts after their first check": ({ exposedUntilMissed: hosts }) =>
-    hosts ? figure(hosts, hostsText, formatCount) : <strong>nothing halts it</strong>,
+  "Get a failing release before it halts": ({ exposedUntilHalt, heldBy }) =>
+    reach(exposedUntilHalt, heldBy),
+  "Get a release that kills hosts after their first check": ({ exposedUntilMissed, heldBy }) =>
+    reach(exposedUntilMissed, heldBy),
   "Limited by": ({ limits }) => limits.map((limit) => <p key={limit}>{limit}</p>),
 });
 

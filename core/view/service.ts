@@ -43,6 +43,8 @@ export interface RolloutPhase extends Since {
   readonly reason: string;
   /** The comparison with the control group, if that has halted it. */
   readonly evidence?: string;
+  /** When the rollout was done, if this phase only returns to that after a pause. */
+  readonly doneAt?: Micros;
 }
 
 export interface ServedRollout {

@@ -25,7 +25,7 @@ export function serviceReport(timeline: Timeline, history: ServiceHistory): Repo
         author: start?.author ?? null,
         startedAt: start?.at ?? null,
         status: phases.at(-1)?.status ?? "",
-        statusAt: phases.at(-1)?.at ?? 0,
+        statusAt: phases.at(-1)?.doneAt ?? phases.at(-1)?.at ?? 0,
         counts: history.isBlind ? null : history.counts(rollout),
       };
     }),

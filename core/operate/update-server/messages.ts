@@ -219,4 +219,6 @@ export type ServerFact =
       readonly author: string | null;
       /** As a clause: the losses that have halted it, or the returns that have resumed it. */
       readonly evidence?: string;
+      /** It is resumed, and done as it was before. */
+      readonly isDone?: true;
     };

@@ -343,6 +343,32 @@ const OWN_EVENTS: Readonly<Partial<Record<RolloutEvent, string>>> = {
   done: "is done",
 };
 
+/** Whether a resume makes a rollout done again. Earlier versions let it run on, so a recalled step goes by its fact. */
+function returnsToDone({ decided }: Step, { id, doneAt, missing }: Rollout): boolean {
+  if (doneAt === undefined) return false;
+  if (decided === undefined) return !missing?.hosts.length;
+  return decided.some(
+    (fact) => fact.kind === "server.rollout" && fact.rollout === id && fact.isDone,
+  );
+}
+
+function setStatus(step: Step, rollout: Rollout, event: Exclude<RolloutEvent, "stalled">): void {
+  const doneAt = rollout.status === "done" ? rollout.statusAt : rollout.doneAt;
+  if (event === "resumed" && doneAt !== undefined && returnsToDone(step, rollout)) {
+    rollout.status = "done";
+    rollout.statusAt = doneAt;
+  } else {
+    rollout.status = event === "started" || event === "resumed" ? "running" : event;
+    rollout.statusAt = step.now;
+  }
+  // A halt for the group's own hosts shows that the end came too early.
+  const keepsEnd = event === "paused" || rollout.haltReason === "other-group";
+  const isHeld = rollout.status === "paused" || rollout.status === "halted";
+  if (doneAt !== undefined && keepsEnd && isHeld) rollout.doneAt = doneAt;
+  else delete rollout.doneAt;
+  if (!isHeld && rollout.status !== "running") delete rollout.missing;
+}
+
 export function report(
   step: Step,
   scope: GroupScope,
@@ -353,11 +379,7 @@ export function report(
 ): void {
   rollout.isStalled = event === "stalled";
   if (event !== "halted") delete rollout.isAlsoPaused;
-  if (event === "done" || event === "aborted" || event === "replaced") delete rollout.missing;
-  if (event !== "stalled") {
-    rollout.status = event === "started" || event === "resumed" ? "running" : event;
-    rollout.statusAt = step.now;
-  }
+  if (event !== "stalled") setStatus(step, rollout, event);
   const { id, appId, groupId, version } = rollout;
   const group = scope.record.spec.name;
   const reason = event === "halted" ? rollout.haltReason : null;
@@ -372,6 +394,7 @@ export function report(
     reason,
     author,
     ...(evidence && { evidence }),
+    ...(event === "resumed" && rollout.status === "done" && { isDone: true }),
   });
   const title = `the rollout of ${version} to ${groupName(scope)}`;
   const text = author === null ? `${title} ${OWN_EVENTS[event]}` : `${event} ${title}`;

@@ -220,6 +220,8 @@ export interface Rollout {
   status: RolloutStatus;
   /** When it got the status. */
   statusAt: Micros;
+  /** When it was done, if it is now only paused, or halted for another group. A resume brings that end back. */
+  doneAt?: Micros;
   haltReason: HaltReason | null;
   /** It is halted, and also paused, so only an operator may resume it. */
   isAlsoPaused?: true;

@@ -254,6 +254,7 @@ export const SHAPES = {
     group: text,
     reason: text,
     evidence: text,
+    isDone: flag,
     rollout: number,
     version: text,
   },

@@ -171,15 +171,17 @@ export class ServiceHistory {
   #steer({ data, fields, index, at }: LoggedFact<"server.rollout">): void {
     const [id, event] = [fields.rollout, fields.event];
     const status = event === "started" || event === "resumed" ? "running" : event;
+    const known = this.rollouts.findLast((rollout) => rollout.id === id);
+    const end = fields.isDone && known?.phases.findLast((each) => each.status === "done");
     const phase = {
       index,
       at,
-      status,
+      status: fields.isDone ? "done" : status,
+      ...(end && { doneAt: end.doneAt ?? end.at }),
       author: fields.author,
       reason: fields.reason,
       ...(fields.evidence && { evidence: printable(fields.evidence) }),
     };
-    const known = this.rollouts.findLast((rollout) => rollout.id === id);
     if (known !== undefined) known.phases.push(phase);
     else {
       this.rollouts.push({

@@ -6,10 +6,8 @@ import {
   type InstanceStatus,
   nextPackage,
   type Package,
-  type PolicyVerdict,
   peekVerdict,
   targetOf,
-  UNCOUNTED_UPDATES,
 } from "../models/update/index.js";
 import {
   type GroupScope,
@@ -21,7 +19,15 @@ import {
 } from "../operate/update-server/index.js";
 import { type Wait, waitCause } from "../rules/waits/index.js";
 import { exactDuration, updateErrorText } from "../view/index.js";
-import { type Denial, groupWait, holdWait } from "./denial.js";
+import {
+  type Denial,
+  groupWait,
+  holdObstacles,
+  longestOf,
+  obstacleFrom,
+  policyObstacles,
+  UNLIMITED,
+} from "./denial.js";
 import type { Moment } from "./moment.js";
 import { waveFinder, wavesOf } from "./waves.js";
 
@@ -118,10 +124,7 @@ function pending(moment: Moment, scope: HostScope): Said {
   const hasFailed = instance.status === "Error" && instance.lastUpdateVersion === next.version;
   const failure = isBarred || hasFailed ? failureText(host, next.version) : null;
   if (isBarred) return [`${failure}; it is not offered this release again`];
-  const verdict = verdictOf(moment, scope);
-  const wait = verdict.allowed
-    ? holdWait(moment, scope, holdOf(state, scope, instance, moment.now))
-    : hostWait(moment, scope, target, verdict);
+  const wait = longestWait(moment, scope, target);
   if (wait === null) {
     return [
       failure === null
@@ -133,22 +136,23 @@ function pending(moment: Moment, scope: HostScope): Said {
   return [`${waits}, because ${waitCause(wait)}`, wait.until ?? null];
 }
 
-/** `peekVerdict`. To find when a limit ends may take a walk over all recent grants, so the hosts of a page share that. */
-function verdictOf(
-  { state, now, limits }: Moment,
-  { app, group, instance }: HostScope,
-): PolicyVerdict {
-  const peek = (asked = group): PolicyVerdict =>
-    peekVerdict(state.service, app, asked, instance, now);
+/** Of all that the policy and the rollout have against a host, what lasts longest; null if it may update now. */
+function longestWait(moment: Moment, scope: HostScope, target: Package): Wait | null {
+  const { state, now } = moment;
+  const { app, group, instance } = scope;
+  const policy = { ...group.policy, ...UNLIMITED, officeHours: false };
+  const own = peekVerdict(state.service, app, { ...group, policy }, instance, now);
+  // In profile `fixed`, a host that asks again takes its own place.
   const isCounted =
-    instance.lastUpdateVersion !== null && now - instance.lastGranted < group.policy.periodInterval;
-  if (limits === undefined || isCounted) return peek();
-  const unlimited = { ...group.policy, safeMode: false, maxUpdatesPerPeriod: UNCOUNTED_UPDATES };
-  const own = peek({ ...group, policy: unlimited });
-  if (!own.allowed) return own;
-  const shared = limits.get(group) ?? peek();
-  limits.set(group, shared);
-  return shared;
+    state.service.config.profile === "fixed" &&
+    instance.lastUpdateVersion !== null &&
+    now - instance.lastGranted < policy.periodInterval;
+  const obstacles = [
+    ...(own.allowed ? [] : [obstacleFrom(moment, scope, hostWait(moment, scope, target, own))]),
+    ...policyObstacles(moment, scope, isCounted ? instance.host : null),
+    ...holdObstacles(moment, scope, holdOf(state, scope, instance, now)),
+  ];
+  return longestOf(moment, scope, obstacles)?.wait ?? null;
 }
 
 function remembers({ state }: Moment, { group }: GroupScope): boolean {

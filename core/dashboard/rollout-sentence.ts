@@ -1,16 +1,8 @@
 import { MINUTE } from "../kernel/index.js";
-import {
-  type DenialReason,
-  rolloutPolicy,
-  targetOf,
-  updateStats,
-  viewGroup,
-  wavesSince,
-} from "../models/update/index.js";
+import { type DenialReason, targetOf, updateStats, wavesSince } from "../models/update/index.js";
 import {
   type AppScope,
   comparisonText,
-  earlierStages,
   evidenceOf,
   type GroupScope,
   type HaltReason,
@@ -24,9 +16,9 @@ import {
   soakOf,
   standingOf,
 } from "../operate/update-server/index.js";
-import { type Wait, waitCause } from "../rules/waits/index.js";
+import { waitCause } from "../rules/waits/index.js";
 import { counted, exactDuration, plural } from "../view/index.js";
-import { groupWait, holdWait } from "./denial.js";
+import { holdObstacles, longestOf, policyObstacles } from "./denial.js";
 import type { Moment } from "./moment.js";
 import type { Counts } from "./overview.js";
 import { wavesOf } from "./waves.js";
@@ -166,9 +158,6 @@ function pastTally({ counts, rollout: { version } }: RolloutScope): string {
 
 const RETRY = "It is not done until the failed hosts run it or are forgotten";
 
-const cannotBegin = (wait: Wait | null): string | null =>
-  wait && `No update can begin now, because ${waitCause(wait)}`;
-
 function soakText(moment: Moment, scope: RolloutScope): string | null {
   const soak = soakOf(scope.group.policy);
   return soak > 0 && scope.counts.updating === 0 && evidenceOf(moment, scope).pending > 0
@@ -177,7 +166,7 @@ function soakText(moment: Moment, scope: RolloutScope): string | null {
 }
 
 /** Null if `holdOf` lets a waiting host pass. */
-function heldText(moment: Moment, scope: RolloutScope): string | null {
+function groupHold(moment: Moment, scope: RolloutScope): DenialReason | null {
   const { state, now } = moment;
   const { app, group } = scope;
   let hold: DenialReason | null = null;
@@ -188,27 +177,21 @@ function heldText(moment: Moment, scope: RolloutScope): string | null {
     // Only a soak time between waves tells hosts apart.
     if (hold !== "soaking" || group.policy.waves === undefined) break;
   }
-  return cannotBegin(holdWait(moment, scope, hold));
+  return hold;
 }
 
 /** Says what in the policy keeps hosts waiting; null if nothing does. */
 function waitText(moment: Moment, scope: RolloutScope): string | null {
-  const { state, now } = moment;
+  const { now } = moment;
   const { app, group, counts } = scope;
   const { policy } = group;
   if (counts.waiting === 0)
     return counts.failed > 0 && counts.updating === 0 ? RETRY : soakText(moment, scope);
-  if (earlierStages(state, scope).length > 0)
-    return cannotBegin(holdWait(moment, scope, "earlier-stage"));
-  const anyHost = { hasFailed: false, isHalted: false, turnAt: now };
-  const view = viewGroup(state.service, app, group, null, now);
-  const verdict = rolloutPolicy(
-    { config: state.service.config, policy, group: view, ...anyHost },
-    now,
-  );
-  if (!verdict.allowed) return cannotBegin(groupWait(moment, scope, verdict));
-  const held = heldText(moment, scope);
-  if (held !== null) return held;
+  const obstacle = longestOf(moment, scope, [
+    ...policyObstacles(moment, scope, null),
+    ...holdObstacles(moment, scope, groupHold(moment, scope)),
+  ]);
+  if (obstacle !== null) return `No update can begin now, because ${waitCause(obstacle.wait)}`;
   const age = now - wavesSince(app, group, now);
   const waves = wavesOf(policy);
   const next = waves.find(({ at }) => at > age);

@@ -142,6 +142,68 @@ test("a wait for a soak time or an earlier stage is named, and so is a host that
     expect(sentence).toContain("has not passed the earlier stage (canary) yet");
 });
 
+const LATER_WAVE = [{ at: HOUR, share: 1e6 }];
+
+test.each<[string, Partial<NebraskaPolicy>, Micros | null]>([
+  ["outside office hours", { officeHours: true, waves: LATER_WAVE }, 9 * HOUR],
+  ["wave 1 of 1", { officeHours: true, waves: [{ at: 2 * DAY, share: 1e6 }] }, 4 * DAY + 9 * HOUR],
+  ["limit of 0 updates", { officeHours: true, waves: LATER_WAVE, maxUpdatesPerPeriod: 0 }, null],
+])("of several reasons a host names the one that lasts longest: %s", (reason, rules, until) => {
+  expect(service(rules).host("b")).toMatchObject({
+    sentence: expect.stringContaining(reason),
+    until: until && EPOCH + until,
+  });
+});
+
+test("on a Saturday a host waits until Monday for a canary with office hours, or until that is resumed", () => {
+  const { step, change, wait, host, rollout } = service({ safeMode: true, stage: 2 });
+  wait(2 * DAY);
+  step(omaha("a", "1.0.0"), omaha("b", "1.0.0"));
+  const policy = { ...FLATCAR.group.policy, stage: 1, officeHours: true };
+  const group = { ...FLATCAR.group, id: "first", name: "canary", track: "canary", policy };
+  change({ kind: "put-group", appId: FLATCAR.appId, group });
+  const check = omaha("c", "1.0.0");
+  step({ ...check, request: { ...check.request, track: "canary" } });
+  wait(2 * MINUTE);
+  const reason = "the earlier stage (canary) yet, where it is outside office hours";
+  expect(rollout()?.sentence).toContain(reason);
+  expect(host("b")).toMatchObject({
+    sentence: expect.stringContaining(reason),
+    until: EPOCH + 4 * DAY + 9 * HOUR,
+  });
+  change({ kind: "steer-rollout", rollout: 2, action: "pause" });
+  expect(host("b")).toMatchObject({
+    sentence: expect.stringContaining("where the rollout is paused"),
+    until: null,
+  });
+});
+
+test("a finished rollout keeps its end through pauses, and is done only once", () => {
+  const { step, steer, wait, rollout } = service();
+  for (const id of ["a", "b"])
+    step(
+      omaha(id, "1.0.0"),
+      omaha(id, "2.0.0", { type: 3, result: 2, previousVersion: "1.0.0" }, "second"),
+    );
+  const pass = (hours: number): void => {
+    for (let half = 0; half < 2 * hours; half++) {
+      step(...["a", "b"].map((id) => omaha(id, "2.0.0", undefined, "second")));
+      wait(HOUR / 2);
+    }
+  };
+  pass(4);
+  const { status, statusAt } = rollout() ?? {};
+  expect(status).toBe("done");
+  for (const action of ["pause", "resume", "pause", "resume"] as const) {
+    steer(action);
+    pass(1);
+    expect(rollout()).toMatchObject(
+      action === "pause" ? { status: "paused" } : { status, statusAt },
+    );
+  }
+  expect(rollout()?.activity.filter(({ kind }) => kind === "rollout-done")).toHaveLength(1);
+});
+
 test("a floor is named as the next release", () => {
   const { change, host } = service();
   change(FLATCAR.release("1.5.0"), FLATCAR.floor("1.5.0"));

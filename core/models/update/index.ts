@@ -101,6 +101,7 @@ export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
 export { haltCauseOf, newTrial } from "./service/halt.js";
 export { stateForHash } from "./service/hash.js";
 export { giveUp, unregister } from "./service/instances.js";
+export { nextOfficeHour } from "./service/office-hours.js";
 export {
   ERROR_CODE,
   ERROR_FLAG_TEST_SERVER,

@@ -121,8 +121,13 @@ export const DENIALS = {
   "rollout-paused": { why: "the rollout is paused", next: RESUME, liftedBy: "running" },
   "not-its-turn": { why: says`${ITS} turn in the rollout has not come yet` },
   "earlier-stage": {
-    why: ({ groups }: { readonly groups?: readonly string[] }) =>
-      `the release has not passed ${groups === undefined ? "the groups of an earlier stage" : `the earlier stage (${listNames(groups)})`} yet`,
+    why({ groups, there }: { readonly groups?: readonly string[]; readonly there?: string }) {
+      const stage =
+        groups === undefined
+          ? "the groups of an earlier stage"
+          : `the earlier stage (${listNames(groups)})`;
+      return `the release has not passed ${stage} yet${there === undefined ? "" : `, where ${there}`}`;
+    },
   },
   soaking: { why: "earlier hosts have not run the release for the soak time yet" },
   "slow-start": { why: "the slow start waits until earlier hosts have survived the release" },

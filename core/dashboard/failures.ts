@@ -133,7 +133,7 @@ function missingFile(
   )
     return null;
   const file = `oem-${platform}.gz`;
-  return release.extraFiles.some(({ name }) => name === file) ? null : file;
+  return release.extraFiles.some(({ name }) => name.split("?")[0] === file) ? null : file;
 }
 
 const countsOf = (failures: readonly HostFailure[]): FailureCounts => ({

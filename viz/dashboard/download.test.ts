@@ -15,11 +15,26 @@ test.each([
   ["https://dl.test?sig=b", "https://dl.test/update.gz?sig=b"],
   ["https://dl.test/get?file=", "https://dl.test/get?file=update.gz"],
   ["https://dl.test/get.php?key=1&path=os/", "https://dl.test/get.php?key=1&path=os/update.gz"],
-  ["/payloads/3", "/payloads/3/update.gz"],
+  ["https://dl.test/a/payload", "https://dl.test/a/payload"],
+  ["https://dl.test/a/os-2.0.0", "https://dl.test/a/os-2.0.0"],
+  ["https://dl.test/a/2.0.0-1.7z", "https://dl.test/a/2.0.0-1.7z"],
+  ["https://dl.test/assets/12345", "https://dl.test/assets/12345"],
+  ["https://dl.test/blobs/sha256:ab12", "https://dl.test/blobs/sha256:ab12"],
+  ["https://dl.test/v2.1.0-rc.1?sig=b", "https://dl.test/v2.1.0-rc.1/update.gz?sig=b"],
+  ["/payloads/3.0", "/payloads/3.0/update.gz"],
   ["/payloads/3/os.bin", "/payloads/3/os.bin"],
   ["os.bin", "/os.bin"],
 ])("for the URL %s hosts request %s, also after the release is saved again", (url, requested) => {
-  const download = downloadOf({ url, filename: "update.gz" });
+  const download = downloadOf({ url, filename: "update.gz" }, "update.gz");
   expect(requestedBy(download)).toBe(requested);
-  expect(downloadOf(download)).toEqual(download);
+  expect(downloadOf(download, "update.gz")).toEqual(download);
+});
+
+test.each([
+  ["https://dl.test/stable", "os.bin", "https://dl.test/stable/os.bin"],
+  ["https://dl.test/stable?sig=b", "os.bin", "https://dl.test/stable/os.bin?sig=b"],
+  ["https://dl.test/a/image.bin", "os.bin", "https://dl.test/a/image.bin"],
+  ["https://dl.test/2.0.0", "", "https://dl.test/2.0.0"],
+])("for the URL %s with the typed file name '%s' hosts request %s", (url, filename, requested) => {
+  expect(requestedBy(downloadOf({ url, filename }, "update.gz"))).toBe(requested);
 });

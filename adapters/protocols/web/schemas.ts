@@ -73,6 +73,7 @@ const release = z.object({
   sizeBytes: bytes,
   sha1: text(128),
   sha256: text(128),
+  typedInHex: list(z.enum(["sha1", "sha256"]), 2).exactOptional(),
   extraFiles: list(z.object({ name, sizeBytes: bytes, sha1: text(128), sha256: text(128) }), 256),
   channelsBlacklist: list(id, 256),
   type: count,

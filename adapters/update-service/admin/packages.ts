@@ -189,6 +189,7 @@ export function releaseFrom(json: unknown, id: string, old: ReleaseSpec | undefi
     sizeBytes: size,
     sha1: hash,
     sha256: flatcar_action?.sha256 ?? old?.sha256 ?? "",
+    ...(old?.typedInHex && { typedInHex: [] }),
     extraFiles: extra_files,
     channelsBlacklist: channels_blacklist,
   };

@@ -29,6 +29,7 @@ import { NodeLooks, type ServedCluster } from "../nodes/index.js";
 import type { ServicePort } from "../port.js";
 import { utcOf } from "../utc.js";
 import { bodyOf } from "./body.js";
+import { offeredName } from "./files.js";
 import { lookAt } from "./health.js";
 import { codebaseOf } from "./payload-folder.js";
 import { RateLimit } from "./rate-limit.js";
@@ -196,8 +197,12 @@ async function omaha(
       ...(app.firstVersion && { firstVersion: app.firstVersion.slice(0, TEXT_MAX) }),
     };
     const answer = await port.ask({ kind: "omaha", request: app.request, contact });
-    const response = mapOffers(answer, ({ urls, packageName }) => ({
+    const response = mapOffers(answer, ({ urls, packageName, sha256, extraFiles = [] }) => ({
       urls: urls.map((url) => codebaseOf(url, packageName, base)),
+      extraFiles: extraFiles.map((file) => ({
+        ...file,
+        name: offeredName({ filename: packageName, sha256 }, file.name),
+      })),
     }));
     answered.push({ app, response });
     if (!isKnown({ app, response })) break;

@@ -39,6 +39,7 @@ test.each([
   ["URL is that of the file", { url: "https://dl.test/update.gz" }],
   ["the # in its URL", { url: "https://dl.test/#/" }],
   ["drops the query", { url: "https://dl.test/?file=" }],
+  ["may have 255 bytes", { filename: `update.gz?sig=${"a".repeat(240)}` }],
   ["without escaping it", { filename: "my update.gz" }],
 ])(
   "a release is not approved, published, made a floor or edited while offered if it %s",

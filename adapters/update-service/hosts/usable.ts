@@ -9,7 +9,7 @@ import {
 } from "../../../core/operate/update-server/index.js";
 import { digestIn } from "../../protocols/etcd/index.js";
 import type { OperatorPort } from "../port.js";
-import { type Downloads, filesOf, mismatchOf } from "./files.js";
+import { type Downloads, filesOf, mismatchOf, offeredName } from "./files.js";
 import { ownFolderOf, type PayloadFolder } from "./payload-folder.js";
 
 /**
@@ -103,6 +103,9 @@ interface Flaw {
   readonly isTolerated?: boolean;
 }
 
+/** The longest name of a file on Linux, in bytes. */
+const NAME_MAX = 255;
+
 /** Only a release with a SHA-256 is for Flatcar's clients. Those of other applications read hashes and URLs in their own ways. */
 export function flawOf(spec: Downloads): Flaw | null {
   const { url, filename } = spec;
@@ -116,6 +119,11 @@ export function flawOf(spec: Downloads): Flaw | null {
     );
   if (url.includes("?") && spec.extraFiles.length > 0)
     return flaw("download_sysext drops the query of its URL when it fetches an extra file");
+  if (spec.extraFiles.some(({ name }) => Buffer.byteLength(offeredName(spec, name)) > NAME_MAX))
+    return flaw(
+      `download_sysext stores an extra file under its name and query, which may have ${NAME_MAX} bytes`,
+      "Use a shorter signature, or end each extra file's name with ? if it needs none",
+    );
   for (const { name, sha1, sha256 } of filesOf(spec)) {
     if (/[\s#\\\p{Cc}]/u.test(name))
       return flaw(

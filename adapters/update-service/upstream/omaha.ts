@@ -126,7 +126,8 @@ export function readOffer(body: Uint8Array): Offer | null {
     sha256: actions.find(({ event }) => event === "postinstall")?.sha256,
   });
   const extraFiles = extra.map((each) => ({
-    name: each.name,
+    // Our own offers add a fragment to a name with a query.
+    name: each.name.replace(/(\?.*)#.*/s, "$1"),
     sizeBytes: each.size,
     sha1: each.hash,
     sha256: each.hash_sha256,

@@ -2,7 +2,7 @@ import type { ExtraFile } from "../../../core/models/update/index.js";
 import type { ChangeResult, ReleaseSpec } from "../../../core/operate/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { measureStream } from "../../protocols/etcd/index.js";
-import { codebaseOf, filesOf, mismatchOf, ownFolderOf } from "../hosts/index.js";
+import { codebaseOf, filesOf, mismatchOf, offeredName, ownFolderOf } from "../hosts/index.js";
 import type { ProxiedClient } from "./client.js";
 import { BYTES_MAX, bounded } from "./copy.js";
 
@@ -18,7 +18,8 @@ export async function verifyDownloads(
   if (ownFolderOf(release.url) !== null) return { ok: true };
   const codebase = codebaseOf(release.url, release.filename, "");
   for (const file of filesOf(release)) {
-    const message = await problemOf(codebase + file.name, file, client, signal);
+    const name = file.name === release.filename ? file.name : offeredName(release, file.name);
+    const message = await problemOf(codebase + name.replace(/#.*/s, ""), file, client, signal);
     if (message !== null) return { ok: false, problem: "invalid", message };
   }
   return { ok: true };

@@ -30,6 +30,8 @@ export interface ReleaseSpec {
   /** Both in base64 or in hex; "" if unknown. */
   readonly sha1: string;
   readonly sha256: string;
+  /** The hashes that somebody typed in hex, and reads in hex again. The page stores base64, which is what scripts expect. */
+  readonly typedInHex?: readonly HashName[];
   readonly extraFiles: readonly ExtraFile[];
   /** Ids of channels that must not offer it. */
   readonly channelsBlacklist: readonly string[];
@@ -42,6 +44,21 @@ export interface ReleaseSpec {
   readonly foundOn?: string;
   /** The server from which it was imported had offered it to hosts, so groups share no canary until it fails. */
   readonly wasOffered?: true;
+}
+
+type HashName = "sha1" | "sha256";
+
+/** A hash of a release's payload, in the encoding in which it was entered. */
+export function hashAsTyped(
+  release: Pick<ReleaseSpec, HashName | "typedInHex">,
+  name: HashName,
+): string {
+  const hash = release[name];
+  const isBase64 = /^(?:[a-z\d+/]{27}|[a-z\d+/]{43})=$/i.test(hash);
+  if (!isBase64 || !release.typedInHex?.includes(name)) return hash;
+  return Array.from(atob(hash), (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0")).join(
+    "",
+  );
 }
 
 /** Whether two states of a release agree in all by which hosts download it and verify it. */

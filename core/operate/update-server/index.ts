@@ -15,6 +15,7 @@ export {
   type Arch,
   type ChannelSpec,
   type GroupSpec,
+  hashAsTyped,
   hasSameDownloads,
   type RebootGroupSpec,
   type ReleaseSpec,

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { AppView } from "../../../../core/dashboard/index.js";
 import type { ReleaseSpec } from "../../../../core/operate/update-server/index.js";
+import { hashAsTyped } from "../../../../core/operate/update-server/index.js";
 import { formatCount } from "../../../../core/view/index.js";
 import { Dialog, type Step } from "../parts/dialog.js";
 import { Field } from "../parts/fields.js";
@@ -18,7 +19,7 @@ const code = (text: string | undefined): ReactNode => text && <code>{text}</code
 /** What hosts download, and how they verify it. Simulated hosts download nothing. */
 export function PayloadFacts({ app, release }: ApprovalProps): ReactNode {
   if (useSession().overview.mode !== "service") return null;
-  const { image, commit, sizeBytes, sha256, sha1, extraFiles } = release;
+  const { image, commit, sizeBytes, extraFiles } = release;
   if (app.dialect === "zincati")
     return <Facts of={{ Image: code(image), "OSTree commit": code(commit) }} />;
   return (
@@ -26,8 +27,8 @@ export function PayloadFacts({ app, release }: ApprovalProps): ReactNode {
       of={{
         [`URL for ${release.arch}`]: code(requestedBy(release)),
         Size: sizeBytes > 0 ? `${formatCount(sizeBytes)} bytes` : "not stated",
-        "SHA-256": code(sha256) || "not stated",
-        "SHA-1": code(sha1),
+        "SHA-256": code(hashAsTyped(release, "sha256")) || "not stated",
+        "SHA-1": code(hashAsTyped(release, "sha1")),
         "Extra files": extraFiles.map(({ name }) => name).join(", "),
       }}
     />

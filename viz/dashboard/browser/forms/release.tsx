@@ -3,6 +3,7 @@ import type { AppView, FoundPayload, ReleaseView } from "../../../../core/dashbo
 import type { ExtraFile } from "../../../../core/models/update/index.js";
 import {
   type Arch,
+  hashAsTyped,
   hasSameDownloads,
   type ReleaseSpec,
 } from "../../../../core/operate/update-server/index.js";
@@ -53,9 +54,9 @@ export function ReleaseDialog({
       throw new Error("The payload has not been read yet.");
     const spec: ReleaseSpec = {
       type: app.dialect === "flatcar" ? 1 : 4,
-      ...payloadIn(form, release),
+      ...payloadIn(form, app, release),
       ...release,
-      ...(form.has("url") && payloadIn(form, release)),
+      ...(form.has("url") && payloadIn(form, app, release)),
       ...(form.has("commit") && { commit: textIn(form, "commit"), image: textIn(form, "image") }),
       id,
       version: textIn(form, "version"),
@@ -181,10 +182,7 @@ function Payload({ app, release, path }: PayloadProps): ReactNode {
       )}
       {payload !== null && (
         <div key={path}>
-          <DownloadFields
-            before={payload}
-            filename={isFlatcar ? "flatcar_production_update.gz" : ""}
-          />
+          <DownloadFields before={payload ?? newDownload(app)} />
           <div className="fields">
             <Field
               label="Size in bytes"
@@ -201,9 +199,14 @@ function Payload({ app, release, path }: PayloadProps): ReactNode {
               name="sha256"
               placeholder="hex or base64"
               required={isFlatcar}
-              defaultValue={payload?.sha256}
+              defaultValue={payload && hashAsTyped(payload, "sha256")}
             />
-            <Field label="SHA-1" name="sha1" placeholder="optional" defaultValue={payload?.sha1} />
+            <Field
+              label="SHA-1"
+              name="sha1"
+              placeholder="optional"
+              defaultValue={payload && hashAsTyped(payload, "sha1")}
+            />
           </div>
           <details open={Boolean(extras?.length)}>
             <summary>Extra files</summary>
@@ -219,24 +222,20 @@ function Payload({ app, release, path }: PayloadProps): ReactNode {
   );
 }
 
+const newDownload = ({ dialect }: AppView): Download => ({
+  url: "",
+  filename: dialect === "flatcar" ? "flatcar_production_update.gz" : "",
+});
+
 /** What a script has written stays as it is, unless it is edited. */
-function downloadAfter(entered: Download, before: Download | undefined): Download {
-  const isKept = entered.url === before?.url && entered.filename === before.filename;
-  return isKept ? entered : downloadOf(entered);
+function downloadAfter(entered: Download, before: Download): Download {
+  const isKept = entered.url === before.url && entered.filename === before.filename;
+  return isKept ? entered : downloadOf(entered, before.filename);
 }
 
 /** Shows what hosts will request, because a URL may be that of a file or of a folder. */
-function DownloadFields({
-  before,
-  filename,
-}: {
-  before: Download | undefined;
-  filename: string;
-}): ReactNode {
-  const [entered, setEntered] = useState({
-    url: before?.url ?? "",
-    filename: before?.filename ?? filename,
-  });
+function DownloadFields({ before }: { before: Download }): ReactNode {
+  const [entered, setEntered] = useState({ url: before.url, filename: before.filename });
   const download = downloadAfter(
     { url: entered.url.trim(), filename: entered.filename.trim() },
     before,
@@ -257,15 +256,17 @@ function DownloadFields({
         required={download.filename === ""}
         value={entered.filename}
         onChange={({ target }) => setEntered({ ...entered, filename: target.value })}
-        hint="Needed only if the URL is that of the folder."
+        hint="Needed only for the URL of a folder. End that URL with a slash."
       />
     </>
   );
 }
 
+const HEX = /^[\da-f]+$/i;
+
 /** Hosts want base64, but `sha256sum` prints hex. */
 function inBase64(hash: string, bytes: number): string {
-  if (hash.length === 2 * bytes && /^[\da-f]+$/i.test(hash)) {
+  if (hash.length === 2 * bytes && HEX.test(hash)) {
     return btoa(hash.replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16))));
   }
   const length = 4 * Math.ceil(bytes / 3);
@@ -283,15 +284,21 @@ function extraFile(line: string): ExtraFile {
   return { name, sizeBytes: Number(size), sha1, sha256 };
 }
 
-function payloadIn(form: FormData, before: ReleaseSpec | undefined): FoundPayload {
+function payloadIn(
+  form: FormData,
+  app: AppView,
+  before: ReleaseSpec | undefined,
+): FoundPayload & Pick<ReleaseSpec, "typedInHex"> {
   // A hash in another encoding would be a change for the script that has written it.
   const hashIn = (name: "sha1" | "sha256", bytes: number): string =>
     textIn(form, name) === before?.[name] ? before[name] : inBase64(textIn(form, name), bytes);
+  const entered = { url: textIn(form, "url"), filename: textIn(form, "filename") };
   return {
-    ...downloadAfter({ url: textIn(form, "url"), filename: textIn(form, "filename") }, before),
+    ...downloadAfter(entered, before ?? newDownload(app)),
     sizeBytes: Number(textIn(form, "sizeBytes")),
     sha1: hashIn("sha1", 20),
     sha256: hashIn("sha256", 32),
+    typedInHex: (["sha1", "sha256"] as const).filter((name) => HEX.test(textIn(form, name))),
     extraFiles: linesIn(form, "extras").map(extraFile),
   };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Counts, Overview, RolloutSummary, StrayView } from "../../core/dashboard/index.js";
 import { FLATCAR } from "../../core/operate/update-server/testing/questions.js";
-import { verdictOf } from "./browser/verdict.js";
+import { endedText, verdictOf } from "./browser/verdict.js";
 
 function overview(given: Partial<Counts>, ...rollouts: Partial<RolloutSummary>[]): Overview {
   const counts = { done: 0, updating: 0, failed: 0, waiting: 0, silent: 0, ...given };
@@ -56,4 +56,23 @@ test.each([
   ["The rollout of 2 to web is stalled", "warn", overview({ waiting: 3 }, {}, { isStalled: true })],
 ])("the headline names the most urgent thing: %s", (text, tone, given) => {
   expect(verdictOf(given)).toEqual([text, tone]);
+});
+
+test("a change names the open rollouts of its groups as ending, and no others", () => {
+  const { rollouts } = overview(
+    {},
+    { id: 1 },
+    { id: 2, status: "paused", group: "db" },
+    { id: 3, status: "done" },
+    { id: 4 },
+  );
+  const of = (...ids: number[]) =>
+    endedText(
+      rollouts,
+      ids.map((rollout) => ({ rollout })),
+    );
+  expect(of(1, 2, 3)).toBe(
+    "This ends the paused rollout of 2 to db and the running rollout of 2 to web.",
+  );
+  expect(of(3)).toBe(false);
 });

@@ -278,6 +278,7 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("an operator at %i px", (width)
     ["/os/2.0.0", "/os/2.0.0/flatcar_production_update.gz"],
     ["/os/2.0.0/", "/os/2.0.0/flatcar_production_update.gz"],
     ["/os/image.bin", "/os/image.bin"],
+    ["/os/payload", "/os/payload"],
     ["/os/image.bin?se=1&sig=a/b%3D", "/os/image.bin?se=1&sig=a/b%3D"],
     ["/os/?sig=c", "/os/flatcar_production_update.gz?sig=c"],
     ["/get?file=", "/get?file=flatcar_production_update.gz"],
@@ -299,6 +300,113 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("an operator at %i px", (width)
     // update_engine joins the two as they are.
     const bytes = await (await fetch(stated("codebase") + stated("name"))).bytes();
     expect(createHash("sha256").update(bytes).digest("base64")).toBe(stated("sha256"));
+  });
+
+  test("adds a signed folder with an extra file, and a host fetches each file with the signature", async () => {
+    const names = ["flatcar_production_update.gz", "oem-qemu.gz"];
+    const files = await serveFiles(...names.map((name) => `/os/${name}?sig=abc`));
+    await visit(`#/releases?${APP}`, await plainFleet(1));
+    await addRelease("2.0.0", { URL: `${files}/os/?sig=abc` });
+    await ada.activates("Extra files");
+    await ada.fills({ "One a line": `oem-qemu.gz ${BYTES.length} - ${SHA256}` });
+    await ada.activates("Save release");
+    await ada.activates("Publish 2.0.0");
+    await ada.activates("Approve and start");
+    await ada.sees("Published 2.0.0");
+
+    const body = omahaXml(omaha("m0", "1.0.0"));
+    const { text } = await send(server?.url ?? "", "POST /v1/update/", { body });
+    const offered = [...text.matchAll(/<package name="([^"]*)"/g)].map(([, name]) => name);
+    expect(offered).toEqual([expect.any(String), expect.stringMatching(/oem-qemu\.gz$/)]);
+    for (const name of offered) expect((await fetch(`${files}/os/${name}`)).status).toBe(200);
+  });
+
+  test("reads a wrong hash in hex, as it was typed", async () => {
+    const [files, wrong] = [await serveFiles("/update.gz"), "ab".repeat(32)];
+    await visit(`#/releases?${APP}`, await plainFleet(1));
+    await addRelease("2.0.0", { URL: `${files}/update.gz`, "SHA-256": wrong });
+    await ada.activates("Save release");
+    await ada.activates("Approve 2.0.0");
+    await ada.sees(`SHA-256 ${wrong}`);
+    await ada.activates("Approve");
+    await ada.sees(`the SHA-256 ${SHA256} instead of ${wrong}`);
+  });
+
+  test("reads which rollout ends with a deleted release", async () => {
+    const fleet = await plainFleet(2, FLATCAR.release("2.0.0"), FLATCAR.publish("2.0.0"));
+    await visit(`#/releases?${APP}`, fleet);
+    await ada.activates("Delete 2.0.0");
+    await ada.sees(/This ends the running rollout of 2\.0\.0 to stable/);
+  });
+
+  test("is asked before Escape or Back drops a filled form", async () => {
+    const question = "Discard what you have entered?";
+    const isFilled = `!document.querySelector("[role=alertdialog]") && front.querySelector("[name=version]")?.value === "2.0.0"`;
+    await visit(`#/releases?${APP}`, await plainFleet(1));
+    await addRelease("2.0.0", {});
+    for (const _ of [1, 2, 3]) {
+      await ada.page.press("Escape");
+      await ada.sees(question);
+      await ada.page.press("Escape");
+      await ada.finds(isFilled);
+    }
+    await ada.page.evaluate("history.back()");
+    await ada.sees(question);
+    await ada.inspect("discard", width);
+    await ada.activates("Keep editing");
+    await ada.finds(`${isFilled} && location.hash.startsWith("#/releases")`);
+    await ada.page.press("Escape");
+    await ada.activates("Discard");
+    await ada.finds(`!document.querySelector("dialog") && location.hash.startsWith("#/releases")`);
+
+    await addRelease("2.0.0", {});
+    await ada.page.evaluate("history.back()");
+    await ada.activates("Discard");
+    await ada.finds(`!document.querySelector("dialog") && location.hash === "#/activity"`);
+  });
+
+  test("pauses and resumes a finished rollout, and its end stays", async () => {
+    const fleet = await plainFleet(1, FLATCAR.release("2.0.0"), FLATCAR.publish("2.0.0"));
+    const pass = async (): Promise<void> => {
+      for (let half = 0; half < 8; half++) {
+        await fleet.ask(omaha("m0", "2.0.0"));
+        fleet.advance(HOUR / 2);
+      }
+      await visit("#/rollout?id=1", fleet);
+    };
+    const end = async (): Promise<unknown> => {
+      await ada.sees(/Started by .* Done /);
+      return ada.page.evaluate(`document.querySelector("p.faint time:last-of-type").dateTime`);
+    };
+    await fleet.ask(omaha("m0", "1.0.0"));
+    await pass();
+    const before = await end();
+    await ada.activates("Pause");
+    await ada.sees("Paused, so");
+    await pass();
+    await ada.activates("Resume");
+    await ada.activates("Resume");
+    await ada.sees(/Started by .* Done /);
+    await pass();
+    expect(await end()).toBe(before);
+    expect((await ada.text()).match(/stable.{0,10} is done/g)).toHaveLength(1);
+  });
+
+  test("reads on a Saturday that a host waits until Monday for the canary's office hours", async () => {
+    const fleet = await plainFleet(0, FLATCAR.policy({ stage: 2, safeMode: true }));
+    fleet.advance(5 * 24 * HOUR);
+    for (const change of [FLATCAR.release("2.0.0"), FLATCAR.publish("2.0.0")])
+      await fleet.ask(byAda(change));
+    for (const host of ["m0", "m1"]) await fleet.ask(omaha(host, "1.0.0"));
+    const policy = { ...FLATCAR.group.policy, stage: 1, officeHours: true };
+    const group = { ...FLATCAR.group, id: "first", name: "canary", track: "canary", policy };
+    await fleet.ask(byAda({ kind: "put-group", appId: FLATCAR.appId, group }));
+    const check = omaha("m2", "1.0.0");
+    await fleet.ask({ ...check, request: { ...check.request, track: "canary" } });
+    fleet.advance(HOUR / 30);
+    await visit(`#/host?${APP}&id=m1`, fleet);
+    await ada.sees(/\(canary\) yet, where it is outside office hours .* At least until/);
+    await ada.finds(`front.querySelector("time[datetime^='2026-01-12T09:00']")`);
   });
 
   test("cannot approve a release that no host could fetch or verify, and reads why", async () => {
@@ -382,6 +490,10 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("an operator at %i px", (width)
     await ada.activates("Edit policy");
     await ada.fills({ "Updates at most": "0", "Safe mode": " " });
     await ada.sees(/3 of 3 hosts will not get 2\.0\.0.* never .*The limit of updates is 0/);
+    await ada.sees(
+      /before it halts .*0 hosts The limit of updates is 0\. Get a release that kills/,
+    );
+    expect(await ada.text()).not.toContain("nothing halts it");
     await ada.activates("Save policy");
     await ada.sees(/at most 0 hosts.*Safe mode/);
     expect((await service.ask(omaha("m0", "1.0.0"))).updateCheck).toEqual({ status: "noupdate" });

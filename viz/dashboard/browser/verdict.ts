@@ -1,4 +1,9 @@
-import type { Overview, RolloutSummary, StrayView } from "../../../core/dashboard/index.js";
+import type {
+  GroupView,
+  Overview,
+  RolloutSummary,
+  StrayView,
+} from "../../../core/dashboard/index.js";
 import { counted, plural } from "../../../core/view/index.js";
 import { hostsText, totalOf } from "./words.js";
 
@@ -90,4 +95,15 @@ export function verdictOf({
   ];
   const found = findings.find(([count]) => count > 0);
   return found ? [found[1](found[0]), found[2]] : ["No host has checked for updates yet", "plain"];
+}
+
+/** Names the open rollouts of some groups, which a change is about to end; false if there are none. */
+export function endedText(
+  rollouts: readonly RolloutSummary[],
+  groups: readonly Pick<GroupView, "rollout">[],
+): string | false {
+  const ended = openRollouts(rollouts)
+    .filter(({ id }) => groups.some(({ rollout }) => rollout === id))
+    .map(({ status, version, group }) => `the ${status} rollout of ${version} to ${group}`);
+  return ended.length > 0 && `This ends ${new Intl.ListFormat("en").format(ended)}.`;
 }

@@ -84,6 +84,7 @@ export function AppDialog({ app, wanted }: { app?: AppView; wanted?: string }): 
           about={app.name}
           look="danger"
           change={{ kind: "delete-app", appId: app.id }}
+          ends={app.groups}
           done={`Deleted ${app.name}.`}
           next={addressOf("releases")}
         >
@@ -103,6 +104,7 @@ export function ChannelDialog({
 }): ReactNode {
   const [id] = useState(channel?.id ?? newId);
   const ids = { appId: app.id, channelId: id };
+  const groups = app.groups.filter(({ channelId }) => channelId === id);
   const submit = saving("channel", (form) => ({
     kind: "put-channel",
     appId: app.id,
@@ -131,6 +133,7 @@ export function ChannelDialog({
               label="Withdraw release"
               about={versionOf(app, channel.releaseId)}
               change={{ kind: "publish", ...ids, releaseId: null }}
+              ends={groups}
               done="Withdrew the release."
             >
               The channel will offer nothing. Hosts keep the version that they run.
@@ -142,6 +145,7 @@ export function ChannelDialog({
             about={`the channel ${channel.name}`}
             look="danger"
             change={{ kind: "delete-channel", ...ids }}
+            ends={groups}
             done="Deleted the channel."
           >
             Groups that follow it will be offered no release.

@@ -185,6 +185,7 @@ function Order({ policy, onEdit }: { policy: NebraskaPolicy; onEdit: () => void 
             <button
               type="button"
               aria-label={`Remove wave ${index + 1}`}
+              data-edits
               disabled={rows.length === 1}
               onClick={() => replace(rows.toSpliced(index, 1))}
             >
@@ -198,6 +199,7 @@ function Order({ policy, onEdit }: { policy: NebraskaPolicy; onEdit: () => void 
       {order === "waves" && (
         <button
           type="button"
+          data-edits
           disabled={rows.length >= WAVES_MAX}
           onClick={() => replace([...rows, added])}
         >

@@ -1,6 +1,7 @@
 import {
   createContext,
   type ReactNode,
+  type SyntheticEvent,
   useContext,
   useEffect,
   useId,
@@ -8,12 +9,15 @@ import {
   useState,
 } from "react";
 import { createPortal } from "react-dom";
+import type { GroupView } from "../../../../core/dashboard/index.js";
 import type { Change } from "../../../../core/operate/update-server/index.js";
 import { go } from "../address.js";
 import { messageOf, pathOf, request } from "../client.js";
 import { refresh } from "../polling.js";
 import { useSession, write } from "../session.js";
+import { endedText } from "../verdict.js";
 import { Notice } from "./layout.js";
+import { useAskBeforeLeaving } from "./leaving.js";
 
 /** What a dialog calls when it has closed. */
 export const OnClose = createContext<() => void>(() => undefined);
@@ -107,7 +111,44 @@ function inWordsOfForm(message: string, form: HTMLFormElement | null | undefined
   });
 }
 
-/** A modal form. The browser keeps the focus in it, closes it on Escape, and gives the focus back. */
+/** Asks whether the entries of the form behind it may be lost. Escape keeps them. */
+function DiscardQuestion({ onAnswer }: { onAnswer: (discards: boolean) => void }): ReactNode {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const id = useId();
+  useEffect(() => {
+    dialog.current?.showModal();
+  }, []);
+  return createPortal(
+    <dialog
+      ref={dialog}
+      role="alertdialog"
+      aria-labelledby={id}
+      // The browser would close the form too, because Escape has opened this question, and is no user's action to it.
+      onKeyDown={(event) => {
+        if (event.key !== "Escape") return;
+        event.preventDefault();
+        event.currentTarget.close();
+      }}
+      onClose={({ currentTarget }) => onAnswer(currentTarget.returnValue === "discard")}
+    >
+      <form method="dialog">
+        <h2 id={id}>Discard what you have entered?</h2>
+        <div className="actions end">
+          <button type="submit">Keep editing</button>
+          <button type="submit" className="danger" value="discard">
+            Discard
+          </button>
+        </div>
+      </form>
+    </dialog>,
+    document.body,
+  );
+}
+
+/**
+ * A modal form. The browser keeps the focus in it, closes it on Escape, and gives the focus back. Once a field has changed, or a
+ * button with `data-edits` was pressed, Escape and Back ask first.
+ */
 export function Dialog({
   name,
   title,
@@ -124,6 +165,25 @@ export function Dialog({
   );
   /** Null unless the service is downloading a release. */
   const [download, setDownload] = useState<AbortController | null>(null);
+  const [hasEntries, setHasEntries] = useState(false);
+  /** Null unless the user is being asked. `leave` goes on after the form is discarded. */
+  const [question, setQuestion] = useState<{ readonly leave?: () => void } | null>(null);
+  useAskBeforeLeaving(hasEntries, (leave) => setQuestion({ leave }));
+  const askFirst = (event: SyntheticEvent): void => {
+    const isOwn = (event.target as Element).closest("dialog") === dialog.current;
+    if (!hasEntries || !isOwn) return;
+    event.preventDefault();
+    setQuestion({});
+  };
+  const noteEntry = ({ target, currentTarget }: SyntheticEvent): void => {
+    if (submit && (target as HTMLInputElement).form === currentTarget) setHasEntries(true);
+  };
+  const answer = (discards: boolean): void => {
+    setQuestion(null);
+    if (!discards) return;
+    dialog.current?.close();
+    question?.leave?.();
+  };
   useEffect(() => {
     dialog.current?.showModal();
   }, []);
@@ -157,6 +217,9 @@ export function Dialog({
       data-name={name}
       aria-labelledby={id}
       className={hasForecast ? "wide" : undefined}
+      // A browser ignores the refusal of a second `cancel` in a row, but not that of its key.
+      onKeyDown={(event) => event.key === "Escape" && askFirst(event)}
+      onCancel={askFirst}
       onClose={({ target }) => {
         if (target !== dialog.current) return;
         download?.abort();
@@ -169,7 +232,11 @@ export function Dialog({
           event.stopPropagation();
           if (submit !== undefined) run(() => send(submit, new FormData(event.currentTarget)));
         }}
-        onChange={() => setProblem(null)}
+        onChange={(event) => {
+          setProblem(null);
+          noteEntry(event);
+        }}
+        onClick={(event) => (event.target as Element).matches("[data-edits]") && noteEntry(event)}
         onKeyDown={(event) => {
           const isInField =
             event.target instanceof Element && event.target.matches("input, select");
@@ -191,6 +258,7 @@ export function Dialog({
           )}
         </div>
       </form>
+      {question !== null && <DiscardQuestion onAnswer={answer} />}
     </dialog>,
     document.body,
   );
@@ -220,18 +288,22 @@ interface ConfirmProps
     Pick<DialogProps, "name" | "children"> {
   /** What the user should know of the present state. */
   readonly state?: string | false;
+  /** The groups whose rollouts end with the change. */
+  readonly ends?: readonly GroupView[];
 }
 
 /** The same, but it first shows the consequences and asks. */
 export function Confirm({
   name,
   state,
+  ends = [],
   change,
   done,
   next,
   children,
   ...button
 }: ConfirmProps): ReactNode {
+  const ended = endedText(useSession().overview.rollouts, ends);
   return (
     <Opener {...button} needs={change.kind}>
       <Dialog
@@ -240,6 +312,7 @@ export function Confirm({
         submit={{ ...button, done, next, changes: () => [change] }}
       >
         {state && <Notice tone="warn">{state}</Notice>}
+        {ended && <Notice tone="warn">{ended}</Notice>}
         <p>{children}</p>
       </Dialog>
     </Opener>

@@ -126,6 +126,7 @@ export function GroupScreen(): ReactNode {
         about={`the group ${group.label}`}
         look="danger"
         change={{ kind: "delete-group", appId: app.id, groupId: group.id }}
+        ends={[group]}
         done="Deleted the group."
         next={addressOf("groups")}
       >

@@ -182,6 +182,9 @@ function ReleaseActions({ app, release }: { app: AppView; release: ReleaseView }
         about={about}
         look="danger"
         change={{ kind: "delete-release", ...ids }}
+        ends={app.groups.filter(({ channelId }) =>
+          app.channels.some(({ id, releaseId }) => id === channelId && releaseId === release.id),
+        )}
         done={`Deleted ${about}.`}
       >
         Channels that have this release will offer nothing. Hosts keep the version that they run.

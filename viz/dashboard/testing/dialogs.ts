@@ -150,7 +150,7 @@ export const DIALOG_USES: readonly DialogUse[] = [
     opens: ["Edit policy"],
     shows: /A halt stops the release in every group/,
     mistake: [{ "Failed hosts": "" }, /Every group needs a halt rule/],
-    fills: { "% failed": "5", Stage: "2", "Soak time": "1h", "Silent hosts keep": " " },
+    fills: { "% failed": "5", Stage: "2", "Soak time": "1h", "Silent hosts always keep": " " },
     yields: /Present policy New policy/,
     submit: ["Save policy", "(halt rules, stage, soak time, places of silent hosts)"],
   },

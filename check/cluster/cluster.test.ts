@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -50,6 +50,23 @@ test("a service that systemd has restarted still moves when its host dies", () =
     .at("20s", "power-off host-2")
     .eventually("it runs", (now) => now.running("web.service").length === 1)
     .check({ seeds: 2 }));
+
+test("a default kill does not use up the start limit of a unit that restarts at once", () =>
+  cluster()
+    .unit("web.service", `${UNIT}\nRestart=always`)
+    .at("5s", "start web.service")
+    .check({ seeds: 12 }));
+
+test("a pass removes the log of an earlier run of the tests, and leaves that of another test", async () => {
+  const options = { seeds: 1, out: join(folder, "earlier") };
+  const [calm, log] = [cluster({ faults: "none" }), join(options.out, "failure.orlog")];
+  await expect(calm.always("never", () => false).check(options)).rejects.toThrow(log);
+  await calm.check(options);
+  expect(existsSync(log)).toBe(true);
+  utimesSync(log, 0, 0);
+  await calm.check(options);
+  expect(existsSync(log)).toBe(false);
+});
 
 test("the default faults last long enough for fleet to give a host up, and the run until its units are back", async () => {
   const tested = await cluster()

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseScenario } from "../../scenario/index.js";
 import { judge } from "./judge.js";
@@ -126,6 +127,20 @@ test("an exact count of active units does not expect that they hang", () => {
   expect(verdictOf(`${hangs}expect: [{ facts: host.unit-hung, count: 3, during: 0s.. }]`)).toBe(
     "passed",
   );
+});
+
+test("a host may wait long for the reboot lock while others keep updating", () => {
+  const text = readFileSync("scenarios/update/stories/unlocked-too-early.yaml", "utf8")
+    .replace(/^expect:.*/ms, "")
+    .replace(/, defects: .*\]/, "")
+    .replace("duration: 25m", "duration: 36m");
+  const broken = (hold: string) => {
+    const gate = `reboot: { healthy: { port: 2379, for: ${hold} } }`;
+    const parsed = parseScenario(`${text}${gate}`, { file: "queue.yaml" });
+    return parsed.ok ? judge({ scenario: parsed.value, seed: 1 }).broken : parsed.diagnostics;
+  };
+  expect(broken("25m")).toEqual([]);
+  expect(broken("90m")).toEqual(["eventually: recovery"]);
 });
 
 test("accept switches the property off", () => {

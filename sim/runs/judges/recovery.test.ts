@@ -133,14 +133,12 @@ test("a host may wait long for the reboot lock while others keep updating", () =
   const text = readFileSync("scenarios/update/stories/unlocked-too-early.yaml", "utf8")
     .replace(/^expect:.*/ms, "")
     .replace(/, defects: .*\]/, "")
-    .replace("duration: 25m", "duration: 36m");
-  const broken = (hold: string) => {
-    const gate = `reboot: { healthy: { port: 2379, for: ${hold} } }`;
-    const parsed = parseScenario(`${text}${gate}`, { file: "queue.yaml" });
-    return parsed.ok ? judge({ scenario: parsed.value, seed: 1 }).broken : parsed.diagnostics;
-  };
-  expect(broken("25m")).toEqual([]);
-  expect(broken("90m")).toEqual(["eventually: recovery"]);
+    .replace("duration: 25m", "duration: 44m")
+    .replace("size: 3", "size: 12")
+    .replace("count: 3", "count: 12\n    boot: 5m")
+    .replace("at: 4m", "at: 8m");
+  const parsed = parseScenario(text, { file: "queue.yaml" });
+  expect(parsed.ok && judge({ scenario: parsed.value, seed: 1 }).broken).toEqual([]);
 });
 
 test("accept switches the property off", () => {

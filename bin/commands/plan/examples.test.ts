@@ -24,7 +24,7 @@ test("the example of a plan that may lose the quorum is a run in which two membe
 });
 
 test("each kind of harm and each broken limit has a run, and no run only repeats them", async () => {
-  const all = await examples("--require down=2 --require done=45m");
+  const all = await examples("--require down=1 --require done=45m");
   const shown = new Set<string>();
   for (const { harms } of all) {
     const before = shown.size;

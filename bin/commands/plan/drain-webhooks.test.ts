@@ -97,7 +97,7 @@ test.each(["drain --node n1", "rollout"])("plan %s fails and names the webhook",
 test("a rollout that ends with the webhook locked out fails", async () => {
   const { text } = await plan("rollout", { "cluster.json": clusterOf({ others: [SERVICE] }) });
   expect(text).toMatch(
-    /^Failed \(unplaced, stays-down\).*\n +open +ends: .* can't get a pod again/s,
+    /^Failed \(in-service, unplaced, stays-down\).*\n +open +ends: .* can't get a pod again/s,
   );
 });
 

@@ -144,12 +144,13 @@ const manifest = (replicas: number): string => {
 };
 
 test.each<[keyof typeof INPUTS, string, string]>([
-  ["members", `${ROLLOUT} ${ALL_AT_ONCE}`, "Failed (quorum)"],
+  ["members", `${ROLLOUT} ${ALL_AT_ONCE}`, "Failed (quorum, in-service)"],
   ["members", `${ROLLOUT} ${ALL_AT_ONCE} --find max_reboots`, "Passed"],
   ["members", `${ROLLOUT} --policy rolling`, "Passed"],
-  ["table", `${ROLLOUT} ${ALL_AT_ONCE}`, "Passed"],
-  ["table", `${ROLLOUT} --require quorum`, "Could not tell (quorum)"],
-  ["table", `${ROLLOUT} --require done=1s`, "Failed (done)"],
+  ["table", `${ROLLOUT} ${ALL_AT_ONCE}`, "Failed (in-service)"],
+  ["table", `${ROLLOUT} --policy rolling`, "Passed"],
+  ["table", `${ROLLOUT} --policy rolling --require quorum`, "Could not tell (quorum)"],
+  ["table", `${ROLLOUT} --policy rolling --require done=1s`, "Failed (done)"],
   ["table", `${ROLLOUT} --to 2 ${NO_UPDATES}`, "Failed (all-hosts)"],
   ["held by an operator", ROLLOUT, "Could not tell (ends)"],
   ["full", ROLLOUT, "Passed"],
@@ -208,7 +209,7 @@ test("an accepted property is still shown, hides no other, and a wrong name is a
 
 test("a comparison fails with its worst policy, and names it", async () => {
   const { code, text } = await plan(`${ROLLOUT} --policy rolling ${ALL_AT_ONCE}`, INPUTS.members);
-  expect(text).toMatch(/^Failed \(quorum\): with rash, etcd loses its quorum in 100 %/);
+  expect(text).toMatch(/^Failed \(quorum, in-service\): with rash, etcd loses its quorum in 100 %/);
   expect(code).toBe(1);
 });
 

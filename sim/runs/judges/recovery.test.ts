@@ -80,6 +80,7 @@ test.each([
 test("hosts that keep falling back from a release fail the run, until it is withdrawn", () => {
   const panic = update("{ kind: panic-on-boot, after: 1s }");
   const long = { duration: "35m" };
+  expect(verdictOf(panic, { duration: "3m" })).toMatch(/panicked on 2.0.0/);
   expect(verdictOf(panic, long)).toMatch(/panicked on 2.0.0.*installed it again/);
   expect(verdictOf(`${panic}  - { at: 25m, do: publish, version: 1.0.0 }`, long)).toBe("passed");
 });

@@ -74,6 +74,9 @@ export class Recovery {
   readonly #patience: Micros;
   /** The hosts that were not up at the end. A reboot becomes a problem only once it has taken too long. */
   readonly #absent: Set<string>;
+  /** Until then, a host that has fallen back from a release may install it again. */
+  readonly #watchUntil: Micros;
+  readonly #wasWell: boolean;
   readonly #log: Timeline;
   /** The log, and what has happened since. */
   #timeline: Timeline;
@@ -100,9 +103,13 @@ export class Recovery {
     // A fault that ends later than that counts as permanent.
     const ends = [...activeFaults.values()].map((fault) => fault.at + fault.duration);
     const calm = Math.max(at, ...ends.filter((end) => end <= at + this.#patience));
-    this.#deadline = calm + this.#patience;
+    const retry = (scenario.update?.checks.first.high ?? 0) + this.#patience;
+    const releases = lossesIn(timeline).filter(({ kind }) => kind === "release");
+    this.#watchUntil = Math.max(0, ...releases.map(({ to }) => (to === null ? 0 : to + retry)));
+    this.#deadline = Math.max(calm + this.#patience, this.#watchUntil);
     const rebooting = timeline.latest.hosts.filter(({ power }) => power === "rebooting");
     this.#absent = new Set(rebooting.map(({ name }) => name));
+    this.#wasWell = this.#absent.size === 0 && this.#open().length === 0;
     if (this.#isSettled()) {
       this.#result = { kind: this.#open().length === 0 ? "healthy" : "expected" };
       return;
@@ -156,9 +163,9 @@ export class Recovery {
     const waited = this.#simulation.at - this.#endedAt;
     const [worst] = this.#lasting();
     if (this.#simulation.isStopped && !this.#isSettled()) return { kind: "stopped" };
-    if (worst === undefined)
-      return this.#open().length === 0 ? { kind: "late", within: waited } : { kind: "expected" };
-    return { kind: "broken", broken: this.#brokenBy(worst, waited) };
+    if (worst !== undefined) return { kind: "broken", broken: this.#brokenBy(worst, waited) };
+    if (this.#open().length > 0) return { kind: "expected" };
+    return this.#wasWell ? { kind: "healthy" } : { kind: "late", within: waited };
   }
 
   /** The problem is told as the log of the run shows it, if it does. */
@@ -180,7 +187,8 @@ export class Recovery {
   }
 
   #isSettled(): boolean {
-    return this.#absent.size === 0 && this.#lasting().length === 0;
+    const isWatched = this.#simulation.at < this.#watchUntil;
+    return !isWatched && this.#absent.size === 0 && this.#lasting().length === 0;
   }
 
   /** The problems that had begun by the end of the run, and have not ended. Programs and daemons have judges of their own. */

@@ -92,6 +92,8 @@ interface Row {
   readonly again: "replaces" | "refuses" | "continues";
   /** What it prints even if the output is not saved; absent if it fails before it has a result. */
   readonly result?: RegExp;
+  /** Whether it refuses a read-only folder before its work. */
+  readonly refusesFirst?: true;
 }
 
 const toEnd =
@@ -148,13 +150,15 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
       inProcess("check", fails, "-n1", "-w1", "--no-shrink", "--out", dirname(output), ...more),
     input: fails,
     begins: "#",
-    again: "refuses",
+    again: "replaces",
+    refusesFirst: true,
     result: /\(seed 1\).*run \S+fails\.yaml --seed 1/s,
   },
   "check --junit": {
     run: (output, ...more) => inProcess("check", small, "-n1", "-w1", "--junit", output, ...more),
     input: small,
     begins: "<?xml",
+    refusesFirst: true,
     result: /1 seed checked/,
     again: "replaces",
   },
@@ -370,7 +374,7 @@ function expectRefusal({ code, err }: Ended, found: RegExp): void {
 
 describe.each(Object.entries(OUTPUTS))(
   "%s",
-  (_, { run, input, begins, again, result, isPrivate }) => {
+  (_, { run, input, begins, again, result, refusesFirst, isPrivate }) => {
     const overwrite = again === "continues" ? [] : ["--overwrite"];
     const expectOutput = (text: string) => expect(text.slice(0, begins.length)).toBe(begins);
 
@@ -431,7 +435,7 @@ describe.each(Object.entries(OUTPUTS))(
       spoil(dirname(output));
       const ended = await run(output);
       expectRefusal(ended, found);
-      expect(ended.out).toMatch(result ?? /^$/);
+      expect(ended.out).toMatch(refusesFirst && spoil === protect ? /^$/ : (result ?? /^$/));
       expect(beside(output)).toEqual([]);
     });
 

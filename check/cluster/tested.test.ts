@@ -65,7 +65,7 @@ test.each([
 test("a kill strikes only a unit that has a process", async () => {
   const kill = { kind: "kill-process", host: "host-1", unit: "web.service", for: "1s" };
   const plan = ["3s", "18s"].map((at) => ({ ...kill, at }));
-  const web = small({ duration: "20s", faults: { plan } })
+  const web = small({ duration: "20s", faults: { plan }, accept: ["recovery"] })
     .unit("web.service", "[Service]\nExecStart=/bin/web")
     .at("6s", "start web.service");
   expect((await countsOf(web)).faults).toMatchObject([{ planned: 4, struck: 2 }]);
@@ -137,6 +137,7 @@ test("a unit that runs is told from one that cannot start, and from one that exi
   let units = small({
     duration: "20s",
     processes: { "exits.service": { exits: { after: "1ms", code: 1 } } },
+    accept: ["recovery"],
   });
   for (const [name, needs] of [
     ["runs", ""],

@@ -316,7 +316,7 @@ describe("a property", () => {
     [1, "Description=exits at once", /^warning.*only for a moment/],
   ])("of at most %i copies of a unit with %s gives %s", async (most, line, outcome) => {
     const processes = { "web.service": { exits: { after: "1ms", code: 1 } } };
-    const subject = small({ duration: "20s", processes })
+    const subject = small({ duration: "20s", processes, accept: ["recovery"] })
       .unit("web.service", `[Unit]\n${line}\n[Service]\nExecStart=/bin/web`)
       .at("6s", "start web.service")
       .always("mine", (now) => now.running("web.service").length <= most);

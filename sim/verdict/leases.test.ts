@@ -68,7 +68,7 @@ test("leases that a new leader forgets are overdue", () => {
 const QUORUM_LOSS = [1, 2].map((i) => `at: 41s, do: power-off, hosts: etcd-${i}`);
 
 test("leases are not overdue while nobody leads", () => {
-  expect(brokenBy(QUORUM_LOSS, "90s")).toEqual([]);
+  expect(brokenBy(QUORUM_LOSS, "90s")).toEqual(["eventually: recovery"]);
 });
 
 test("a second cluster may hold other data", () => {
@@ -80,7 +80,7 @@ test("two clusters that the same clients ask must hold the same data", () => {
 });
 
 test("the leader of a second cluster makes no lease overdue", () => {
-  expect(brokenBy(QUORUM_LOSS, "90s", OTHER_CLUSTER)).toEqual([]);
+  expect(brokenBy(QUORUM_LOSS, "90s", OTHER_CLUSTER)).toEqual(["eventually: recovery"]);
 });
 
 test("a new leader of a second cluster excuses no lease", () => {

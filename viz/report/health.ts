@@ -44,9 +44,12 @@ export function healthOf(timeline: Timeline): ReportHealth {
 }
 
 function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["state"] {
+  const isBlind = standInsOf(timeline).length > 0 || isDaemonLog(timeline.header);
   if (losses.some(({ to }) => to === null))
-    return timeline.judgement?.recoveredWithin === undefined ? "unhealthy" : "recovering";
-  if (standInsOf(timeline).length > 0 || isDaemonLog(timeline.header)) return "unknown";
+    return isBlind || timeline.judgement?.recoveredWithin === undefined
+      ? "unhealthy"
+      : "recovering";
+  if (isBlind) return "unknown";
   if (losses.length === 0) return isAllClear(timeline) ? "healthy" : "unknown";
   if (!isImported(timeline)) return "recovered";
   // The end of an error in a real log is only its last line.

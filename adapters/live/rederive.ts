@@ -5,6 +5,7 @@ import { observer } from "../../core/operate/observe/index.js";
 import { rolloutDriver } from "../../core/operate/rollout/index.js";
 import { clusterWatcher, hostWatcher } from "../../core/operate/status/index.js";
 import { isFields } from "../../core/view/index.js";
+import { migrateLook } from "./former-looks.js";
 import { link } from "./link.js";
 import {
   contentOf,
@@ -21,12 +22,17 @@ import { stateFromJson } from "./snapshot.js";
 /** A machine whose stimuli come from JSON. */
 export type RecordedMachine = Machine<unknown, unknown, Kinded, Kinded, Kinded>;
 
+const recordedDriver: typeof rolloutDriver = {
+  ...rolloutDriver,
+  step: (state, stimulus, now, out) => rolloutDriver.step(state, migrateLook(stimulus), now, out),
+};
+
 /** The machines in recordings of `observe`, `drive`, `rollout` and `discovery`, by name. */
 export const LIVE_MACHINES: ReadonlyMap<string, RecordedMachine> = new Map<string, RecordedMachine>(
   [
     [observer.name, observer],
     [fleetd.name, fleetd],
-    [rolloutDriver.name, rolloutDriver],
+    [rolloutDriver.name, recordedDriver],
     [link.name, link],
     [hostWatcher.name, hostWatcher],
     [clusterWatcher.name, clusterWatcher],

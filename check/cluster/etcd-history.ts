@@ -1,4 +1,4 @@
-import { type ClockError, checkHistory, misfitIn } from "../../core/clients/workload/index.js";
+import { type ClockError, checkHistory } from "../../core/clients/workload/index.js";
 import { SECOND } from "../../core/kernel/index.js";
 import { type Now, noteRelevant, type Said } from "../../core/view/index.js";
 import { Breach, type Predicate, PropertyMistake } from "../../sim/runs/index.js";
@@ -48,14 +48,13 @@ function judge(claims: EtcdClaims, ends: boolean): void {
     linearizability,
     certain = [],
   } = checkHistory(claims, { clocks: CLOCKS, ...limit });
-  for (const { detail } of certain) {
-    const misfit = misfitIn(detail);
+  for (const { detail, misfit, watcher } of certain) {
     const isAt = (at: number | null, seconds?: number): boolean =>
       ((at ?? 0) / SECOND).toFixed(3) === seconds?.toFixed(3);
     const culprit =
       claims.calls.find(
         (call) => isAt(call.invoked, misfit?.from) && isAt(call.returned, misfit?.to),
-      ) ?? claims.watches.find(({ client }) => detail.startsWith(`${client}:`));
+      ) ?? claims.watches.find(({ client }) => client === watcher);
     const asked = culprit?.member ? ` at ${culprit.member}` : "";
     const text =
       misfit &&

@@ -53,8 +53,8 @@ async function lookAt(line: EtcdLine, setup: string, as = ""): Promise<HostStatu
   return reading.status;
 }
 
-function summary({ etcd, unknown = [] }: HostStatus): string {
-  const why = unknown.filter((text) => text.startsWith("etcd"));
+function summary({ etcd, unread }: HostStatus): string {
+  const why = unread?.etcd === undefined ? [] : [`etcd: ${unread.etcd}`];
   const voters = etcd?.voters == null ? [] : [`of ${etcd.voters}`];
   return [etcd?.role ?? "none", ...voters, etcd?.trouble ?? [], etcd?.alarms ?? [], ...why]
     .flat()

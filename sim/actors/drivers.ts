@@ -146,7 +146,10 @@ export class Drivers {
     if (ended?.outcome === "done") driver.promises.endsDone();
     if (ended?.outcome === "halted" && returnsAll(driver.state.config))
       driver.promises.haltsWayBack();
-    if (ended?.cause === "failed-late") driver.promises.haltsLate(ended);
+    if (ended?.cause === "failed-late") {
+      const failed = driver.state.hosts.find(({ name }) => name === ended.host);
+      driver.promises.haltsLate(ended, !failed?.soak.isFailureUnstored);
+    }
     for (const { kind, ...data } of out.facts) {
       world.record("host" in data && kind !== "rollout.ended" ? data.host : "", kind, data, null);
     }

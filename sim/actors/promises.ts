@@ -171,11 +171,11 @@ export class Promises {
   }
 
   /** Promise 2 binds the next drivers to this failure, unless the operator was told that it may be lost. */
-  haltsLate({ host, detail }: RolloutEnded): void {
+  haltsLate({ host }: RolloutEnded, isStored: boolean): void {
     const { version, back, observed = [] } = this.#config;
     const node = this.#nodes.get(host);
     if (node === undefined || back || observed.includes(host)) return;
-    if (!detail.includes("could not store")) this.#hosts.haltedFor(node, version);
+    if (isStored) this.#hosts.haltedFor(node, version);
   }
 
   /** Promise 4. */

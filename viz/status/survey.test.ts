@@ -80,7 +80,7 @@ test("members that were not asked don't count as failed", () => {
 test("unknown is never ok", () => {
   expect(survey([idle("a")]).verdict).toBe("ok");
   expect(survey([idle("a"), silent("b")]).verdict).toBe("unknown");
-  const unread = survey([idle("a", { slots: [], unknown: ["slots: needs root"] })]);
+  const unread = survey([idle("a", { slots: [], unread: { slots: "needs root" } })]);
   expect([unread.verdict, unread.hosts[0]?.state]).toEqual(["unknown", "unknown"]);
 });
 

@@ -19,7 +19,7 @@ export {
   type SshRoute,
   shellWord,
 } from "./command-line.js";
-export { SshError } from "./error.js";
+export { SshError, SshLoginError } from "./error.js";
 export { OpenSshShell } from "./openssh.js";
 export {
   collectResult,

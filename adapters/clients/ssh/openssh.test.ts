@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { isStoredLoginError } from "../../../core/operate/rollout/index.js";
 import { sshArguments } from "./command-line.js";
-import { collectResult, OpenSshShell, readDestination, shellWord } from "./index.js";
+import { collectResult, OpenSshShell, readDestination, SshLoginError, shellWord } from "./index.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-ssh-test-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -56,6 +57,20 @@ test.each([
 ])("the cause is named when ssh says %j", async (errors, cause) => {
   const shell = shellWith({ ssh: `printf %s ${shellWord(errors)} >&2; exit 255` });
   await expect(shell.run("true", limit)).rejects.toThrow(cause);
+});
+
+test.each([
+  ["Host key for a has changed and you have requested strict checking.", true],
+  ["Unable to negotiate with a port 22: no matching host key type found.", true],
+  ["core@a: Permission denied (publickey).", true],
+  ["sudo: a password is required", true],
+  ["ssh: connect to host a port 22: Connection refused", false],
+  ["Connection closed by a port 22", false],
+])("%j is a login error, also once it is stored: %s", async (errors, isLoginError) => {
+  const shell = shellWith({ ssh: `printf %s ${shellWord(errors)} >&2; exit 255` });
+  const failure = await shell.run("true", limit).catch((error: unknown) => error);
+  expect(failure instanceof SshLoginError).toBe(isLoginError);
+  expect(isStoredLoginError(String(failure))).toBe(isLoginError);
 });
 
 test("a login that a busy sshd drops is tried again", async () => {

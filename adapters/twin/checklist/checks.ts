@@ -7,7 +7,7 @@ import {
   threatToWayBack,
 } from "../../../core/operate/rollout/index.js";
 import type { HostStatus, MemberStatus } from "../../../core/operate/status/index.js";
-import { armedSlot, unreadBaseline } from "../../../core/operate/status/index.js";
+import { armedSlot, describeUnread } from "../../../core/operate/status/index.js";
 import { quorumOf } from "../../../core/rules/policy/index.js";
 import { listNames } from "../../../core/text/words/index.js";
 import { counted, groupBy } from "../../../core/view/index.js";
@@ -72,7 +72,7 @@ export function gates({ examined }: Evidence): Finding[] {
 
 export function baseline({ config: { policy }, examined }: Evidence): Finding[] {
   return examined.filter(isDue).flatMap(({ host, status }): Finding[] => {
-    const detail = unreadBaseline(status);
+    const [detail] = describeUnread(status, ["baseline"]);
     if (detail !== undefined) return [{ host, result: "fails", text: "it cannot be read", detail }];
     const text = "what runs, is mounted and listens now must do so afterwards";
     const lost = (status.notEnabled ?? []).filter((name) => !isIgnored(policy, name));
@@ -119,7 +119,7 @@ export function etcd({ config, examined }: Evidence): Finding[] {
     if (text === undefined) return [];
     if (member.role !== "unknown")
       return [{ host, result: isDue(each) ? "fails" : "remark", text }];
-    const detail = status.unknown?.find((reason) => reason.startsWith("etcd"));
+    const [detail] = describeUnread(status, ["etcd"]);
     return [
       { host, result: result === "fails" ? "unknown" : result, text, ...(detail && { detail }) },
     ];
@@ -178,7 +178,7 @@ function agentDoubts({ system, unknownTimers = [] }: HostStatus): string[] {
 export function agents({ config, examined }: Evidence): Finding[] {
   return examined.flatMap((each): Finding[] => {
     const { host, status } = each;
-    const detail = status.unknown?.find((reason) => reason.startsWith("units"));
+    const [detail] = describeUnread(status, ["units"]);
     if (detail !== undefined)
       return [
         {
@@ -204,7 +204,7 @@ export function agentsOnWayBack({ config, examined }: Evidence): Finding[] {
   return examined
     .filter(({ host }) => !config.observed?.includes(host))
     .flatMap(({ host, status }) => {
-      const isUnread = status.unknown?.some((reason) => reason.startsWith("units"));
+      const isUnread = status.unread?.units !== undefined;
       const texts = isUnread ? ["they could not be read"] : status.agents.map(threatToWayBack);
       return [...texts, ...agentDoubts(status)]
         .filter(Boolean)

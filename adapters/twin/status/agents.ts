@@ -126,7 +126,7 @@ function scheduledShutdown(look: Look): AgentStatus[] {
 function updateEngine(look: Look): Partial<AgentStatus> {
   const status = look.settings("update-engine");
   const state = status.get("CURRENT_OP")?.replace("UPDATE_STATUS_", "");
-  if (state === undefined && look.has("update-engine")) look.miss("update-engine", "update-engine");
+  if (state === undefined && look.has("update-engine")) look.miss("updateEngine", "update-engine");
   if (look.settings("update-conf").get("SERVER") === "disabled") return { state: "disabled" };
   const askedAgo = look.ago(Number(status.get("LAST_CHECKED_TIME")));
   // It stops asking once an update waits for its reboot.

@@ -119,11 +119,11 @@ test("ports count if they listen and are not chosen by chance", () => {
   expect(required("kubelet.service")).toEqual(["kubelet.service"]);
 });
 
-test("a systemd that doesn't answer gives no empty baseline", () => {
-  const status = parseStatus(
-    "h1",
-    lookAt({ programs: { systemctl: "echo no bus; exit 1" } }, true),
-  );
+test.each(["list-units", "show"])("a failed `systemctl %s` gives no baseline", (verb) => {
+  const systemctl = `case $* in
+${verb}*) echo no bus; exit 1;;
+list-units*) echo shop.service loaded active running Shop;; esac`;
+  const status = parseStatus("h1", lookAt({ programs: { systemctl } }, true));
   expect(status?.baseline).toBeUndefined();
-  expect(status?.unknown).toContain("running services: no bus");
+  expect(status?.unread?.baseline).toBe("no bus");
 });

@@ -5,7 +5,6 @@
 import { DAY, SECOND } from "../../../core/kernel/index.js";
 import { unescapeName } from "../../../core/models/systemd/index.js";
 import {
-  BASELINE,
   type HostStatus,
   type RestartedService,
   STEADY,
@@ -55,7 +54,7 @@ export function baselineOf(look: Look): Pick<HostStatus, "baseline" | "notEnable
   if (!look.has("active")) return {};
   const failed = ["active", "baseline"].find((part) => look.has(part) && !look.hasSucceeded(part));
   if (failed !== undefined) {
-    look.miss(BASELINE, failed);
+    look.miss("baseline", failed);
     return {};
   }
   const all = unitsOf(look, "baseline");

@@ -1,9 +1,8 @@
 import { MILLISECOND } from "../../../core/kernel/index.js";
-import {
-  type LockStatus,
-  type MemberStatus,
-  type MemberTrouble,
-  UNREAD,
+import type {
+  LockStatus,
+  MemberStatus,
+  MemberTrouble,
 } from "../../../core/operate/status/index.js";
 import {
   type Fields,
@@ -42,10 +41,7 @@ const SILENT = { id: "", term: 0, voters: null } as const;
 export function memberOf(look: Look, inUse: readonly string[]): MemberStatus | null {
   if (!look.has("etcd-process")) return missingMember(look, inUse);
   const count = Number(look.settings("etcd-process").get("count"));
-  if (count > 1) {
-    const reason = `the host has ${count} members, and one is read`;
-    look.unknown.push(UNREAD.write({ what: "other clusters of etcd", reason }));
-  }
+  if (count > 1) look.doubt("otherMembers", `the host has ${count} members, and one is read`);
   const first = replyOf(look, "etcd-status", "status");
   if (first === null) {
     const reason = refusalOf(look);
@@ -117,7 +113,7 @@ function missingMember(look: Look, inUse: readonly string[]): MemberStatus | nul
 }
 
 function unread(look: Look, reason: string): MemberStatus {
-  look.unknown.push(UNREAD.write({ what: "etcd", reason }));
+  look.doubt("etcd", reason);
   return { ...SILENT, role: "unknown" };
 }
 

@@ -20,7 +20,7 @@ test("only locks that block a shutdown count", () => {
 
 test("locks that can't be listed are unknown, and block", () => {
   expect(statusWith("echo no bus; exit 1")).toMatchObject({
-    unknown: expect.arrayContaining(["inhibitor locks: no bus"]),
+    unread: { inhibitors: "no bus" },
     inhibitors: { length: 1 },
   });
 });

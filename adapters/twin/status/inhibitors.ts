@@ -23,7 +23,7 @@ const UNLISTED = "an unknown program (logind has locks, but does not list them)"
 export function inhibitorsOf(look: Look): string[] {
   const text = look.text("inhibitors");
   if (look.has("inhibitors") && text === "") {
-    look.miss("inhibitor locks", "inhibitors");
+    look.miss("inhibitors", "inhibitors");
     return [UNLISTED];
   }
   return [...text.matchAll(new RegExp(BLOCKING, "g"))]

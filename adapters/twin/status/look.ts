@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { UNREAD } from "../../../core/operate/status/index.js";
+import type { StatusPart } from "../../../core/operate/status/index.js";
 import { type Fields, fieldsOf } from "../../../core/view/index.js";
 import { withoutSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js";
 
@@ -16,8 +16,7 @@ interface Part {
 
 /** The output of the script, by the names of its parts. */
 export class Look {
-  /** What could not be read, each with its reason. */
-  readonly unknown: string[] = [];
+  readonly unread: Partial<Record<StatusPart, string>> = {};
   readonly #parts = new Map<string, Part>();
 
   constructor(output: string) {
@@ -77,13 +76,14 @@ export class Look {
   }
 
   /** Notes that `what` is unknown, because of the result of a part. */
-  miss(what: string, name: string): void {
+  miss(what: StatusPart, name: string): void {
     this.doubt(what, this.#failure(name));
   }
 
   /** Notes that `what` is unknown, for a reason of the caller's. */
-  doubt(what: string, reason: string): void {
-    this.unknown.push(UNREAD.write({ what, reason }));
+  doubt(what: StatusPart, reason: string): void {
+    const earlier = this.unread[what];
+    this.unread[what] = earlier === undefined ? reason : `${earlier}; ${reason}`;
   }
 
   #failure(name: string): string {

@@ -133,7 +133,7 @@ test("Flatcar has its partitions, its agents and the lock of its group", () => {
 test("without root and sudo, the status says what it cannot know", () => {
   const denied = { id: "echo 500", sudo: "exit 1", cgpt: "echo 'Permission denied' >&2; exit 1" };
   const status = statusOf({ ...FLATCAR, programs: { ...FLATCAR.programs, ...denied } });
-  expect(status).toMatchObject({ slots: [], needsReboot: true, unknown: ["slots: needs root"] });
+  expect(status).toMatchObject({ slots: [], needsReboot: true, unread: { slots: "needs root" } });
 });
 
 test("a deployment that Zincati has locked is not the next, and an agent that no longer asks is in trouble", () => {
@@ -306,8 +306,8 @@ test("a rollout's note and claim are read, and a damaged one is unknown", () => 
     return statusOf({ files: { "var/lib/orrery/note": text } }).rollout?.update;
   };
   expect([confirmed({}), confirmed({ isOut: true })?.isOut]).toEqual([undefined, true]);
-  expect(statusOf({ files: { "var/lib/orrery/note": "{" } }).unknown).toContain(
-    "the last rollout: its note is damaged",
+  expect(statusOf({ files: { "var/lib/orrery/note": "{" } }).unread?.rollout).toBe(
+    "its note is damaged",
   );
 });
 

@@ -5,7 +5,7 @@ import {
   type HostStatus,
   unreadUpdates,
 } from "../../../core/operate/status/index.js";
-import type { RemoteShell } from "../../clients/ssh/index.js";
+import { type RemoteShell, SshLoginError } from "../../clients/ssh/index.js";
 import { agentsOf } from "./agents.js";
 import { baselineOf } from "./baseline.js";
 import { lockOf, memberOf } from "./etcd.js";
@@ -38,7 +38,13 @@ export async function readStatus(
     const reason = stdout.includes("@orrery") ? "its output was cut off" : quotableMessage(said);
     return { name, status: null, error: `the script gave no status: ${reason || `exit ${code}`}` };
   } catch (error) {
-    return { name, status: null, error: error instanceof Error ? error.message : String(error) };
+    const message = error instanceof Error ? error.message : String(error);
+    return {
+      name,
+      status: null,
+      error: message,
+      ...(error instanceof SshLoginError && { isLoginError: true }),
+    };
   }
 }
 
@@ -49,7 +55,7 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   const os = look.settings("os");
   const release = os.get("IMAGE_VERSION") ?? os.get("VERSION_ID") ?? os.get("BUILD_ID") ?? "";
   const system = SYSTEMS.find((row) => row.name === look.text("system"));
-  if (system === undefined) look.unknown.push("updates: no known update system");
+  if (system === undefined) look.doubt("updates", "no known update system");
   const [own, chosen] = [unitsOf(look, "units"), unitsOf(look, "chosen")];
   if (look.text("units") === "") look.miss("units", "units");
   const inUse = [...own].filter(
@@ -102,7 +108,7 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     ...(rollout !== null && { rollout }),
     ...(state === "stopping" && { phase: state }),
     ...((state === "starting" || state === "initializing") && { phase: "starting" }),
-    ...(look.unknown.length > 0 && { unknown: look.unknown }),
+    ...(Object.keys(look.unread).length > 0 && { unread: look.unread }),
     // Without root, the journal has only the user's own lines.
     ...(shutdown !== "" &&
       look.isRoot && { lastShutdown: shutdown.includes("orderly") ? "orderly" : "crash" }),

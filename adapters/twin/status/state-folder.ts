@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { parseJson, SECOND } from "../../../core/kernel/index.js";
 import { type Claim, lateFailureIn, type Note } from "../../../core/operate/rollout/index.js";
-import { type RolloutTrace, UNREAD } from "../../../core/operate/status/index.js";
+import type { RolloutTrace } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import type { Look } from "./look.js";
 
@@ -115,10 +115,9 @@ export function traceOf(look: Look): RolloutTrace | null {
     parseClaim(look.text("rollout-claim")),
   ];
   if (look.output("rollout-folder") !== look.text("rollout-folder")) {
-    look.miss("the last rollout", "rollout-folder");
+    look.miss("rollout", "rollout-folder");
   } else if (note === undefined || claim === undefined) {
-    const reason = `its ${note === undefined ? "note" : "claim"} is damaged`;
-    look.unknown.push(UNREAD.write({ what: "the last rollout", reason }));
+    look.doubt("rollout", `its ${note === undefined ? "note" : "claim"} is damaged`);
   }
   // Both times are of the host's clock, in whole seconds.
   const age = (look.ago(Number(look.text("rollout-renewed"))) ?? Infinity) - SECOND;

@@ -4,7 +4,7 @@
  */
 
 import { lastUpdateIn, type Note } from "../../../core/operate/rollout/index.js";
-import { type HostStatus, type SlotStatus, UNREAD } from "../../../core/operate/status/index.js";
+import type { HostStatus, SlotStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { type Backend, givenUp } from "./backends.js";
 import { exitingOnTerm } from "./limited.js";
@@ -76,13 +76,9 @@ export function withCommands(
   const failure = line("no-version");
   const version = failure === undefined ? (line("version")?.trim() ?? status.version) : "";
   // What the host's own update system leaves open doesn't matter.
-  const unknown = (status.unknown ?? []).filter(
-    (text) => !["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""),
-  );
-  if (version === "") {
-    const reason = failure === undefined ? "it is empty" : `its command ended with ${failure}`;
-    unknown.push(UNREAD.write({ what: "version", reason }));
-  }
+  const { slots: _slots, updates: _updates, ...others } = status.unread ?? {};
+  const reason = failure === undefined ? "it is empty" : `its command ended with ${failure}`;
+  const unread = version === "" ? { ...others, version: reason } : others;
   const next = line("next") || version;
   const kept = lastUpdateIn(note)?.from;
   const names = version === "" ? [] : [...new Set([version, next, kept || version])];
@@ -92,5 +88,5 @@ export function withCommands(
   });
   const needsReboot = status.needsReboot || next !== version;
   const { rebootDoubt: _, ...known } = status;
-  return { ...known, system: "commands", version, slots, needsReboot, installError: "", unknown };
+  return { ...known, system: "commands", version, slots, needsReboot, installError: "", unread };
 }

@@ -132,7 +132,7 @@ export class DrivenHost {
       claim: null,
       note: null,
     });
-    if (reading.status === null) return unread(reading.error);
+    if (reading.status === null) return { reading, claim: null, note: null };
     const [folder, first, noteText, claimText] = ["folder", "first", "note", "claim"].map((key) =>
       lineOf(output, key),
     );

@@ -4,8 +4,8 @@ import { type TimedRollout, tookText } from "../../../core/checks/compare/index.
 import {
   type EndCause,
   type HostLook,
-  NOT_UP_NOW,
   type Preview,
+  parseReason,
   type RolloutConfig,
   type RolloutEnded,
   type RolloutFact,
@@ -204,5 +204,5 @@ function adviceFor({ cause, back, version, detail }: RolloutEnded): string {
   const isFailure = cause === "failed-late" || ADVICE[cause] === RETRY;
   const advice = isFailure && version === "" ? "Repair it, and add --retry." : ADVICE[cause];
   const ignore = " If that is meant to be, name it under reboot.healthy.ignore in the policy.";
-  return detail.includes(NOT_UP_NOW) ? advice + ignore : advice;
+  return parseReason(detail) === "lost-baseline" ? advice + ignore : advice;
 }

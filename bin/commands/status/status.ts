@@ -19,6 +19,7 @@ import { isSimulated } from "../../flags/simulate.js";
 import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
 import { type Ending, EXIT } from "../../terminal/exit.js";
 import { liveScreen } from "../../terminal/live-screen.js";
+import { surveyJson } from "./json.js";
 
 interface StatusFlags extends HostsFlags, LookFlags, DataFlags {
   readonly simulate?: true;
@@ -83,7 +84,7 @@ async function status(flags: StatusFlags): Promise<Ending> {
   const found = survey(annotated, { locks, nodes, isPartial: flags.only !== undefined });
   process.stdout.write(
     flags.json === true
-      ? `${printableJson(dataText(found, flags))}\n`
+      ? `${printableJson(dataText(surveyJson(found), flags))}\n`
       : formatSurvey(found, flags.all),
   );
   if (readings.every((reading) => reading.status === null)) return EXIT.badInput;

@@ -5,7 +5,7 @@ import { describeRequest } from "./describe.js";
 import { evidenceOf, type StoreOperation } from "./evidence.js";
 import type { ClientCall, ClientHistory } from "./history.js";
 import { type ClockError, expiriesOf, UNSTEADY_CLOCKS } from "./leases.js";
-import { misfitOf } from "./misfit.js";
+import { findMisfit, type Misfit } from "./misfit.js";
 import { sameResult, storeModel } from "./model.js";
 import { rangeAnswer } from "./perform.js";
 import { type Replay, replay } from "./replay.js";
@@ -37,6 +37,10 @@ export interface HistoryFinding {
   readonly check: HistoryCheckName;
   readonly detail: string;
   readonly member: string;
+  /** Present if one operation is to blame. */
+  readonly misfit?: Misfit;
+  /** The client whose watch is to blame. */
+  readonly watcher?: string;
 }
 
 /** The result of a check. */
@@ -96,8 +100,8 @@ export function checkHistory(
   const found = linearizability.verdict === "linearizable" ? replay(operations, order) : null;
   const findings: HistoryFinding[] = [];
   if (linearizability.verdict === "not-linearizable") {
-    const detail = misfitOf(operations, linearizability.partitions[0]?.partials[0] ?? []);
-    findings.push({ check: "etcd-linearizability", detail, member: "" });
+    const unplaced = findMisfit(operations, linearizability.partitions[0]?.partials[0] ?? []);
+    findings.push({ check: "etcd-linearizability", ...unplaced, member: "" });
   }
   const inAnyOrder = isComplete ? null : [...findings, ...watches(history, null)];
   if (found !== null) findings.push(...staleReads(history.calls, found));
@@ -156,7 +160,12 @@ function watches(history: ClientHistory, found: Replay | null): HistoryFinding[]
     for (const check of CHECK_NAMES) {
       const detail = WATCH_CHECKS[check](watch, reference);
       if (detail === null) continue;
-      findings.push({ check, detail: `${watch.client}: ${detail}`, member: watch.member });
+      findings.push({
+        check,
+        detail: `${watch.client}: ${detail}`,
+        member: watch.member,
+        watcher: watch.client,
+      });
     }
   }
   return findings;

@@ -30,6 +30,6 @@ export {
   historyOfRecords,
 } from "./history.js";
 export { type ClockError, overdueLeases } from "./leases.js";
-export { misfitIn } from "./misfit.js";
+export { parseMisfit } from "./misfit.js";
 export { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "./mix.js";
 export { type WatcherConfig, type WatcherState, watchClient } from "./watcher.js";

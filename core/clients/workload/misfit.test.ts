@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../kernel/index.js";
 import type { StoreOperation } from "./evidence.js";
-import { misfitIn, misfitOf } from "./misfit.js";
+import { findMisfit, parseMisfit } from "./misfit.js";
 
 test("the operation that doesn't fit is read back from its words", () => {
   const read: StoreOperation = {
@@ -11,12 +11,14 @@ test("the operation that doesn't fit is read back from its words", () => {
     call: 5 * SECOND,
     return: 6.25 * SECOND,
   };
-  expect(misfitIn(misfitOf([read], []))).toEqual({
+  const { detail, misfit } = findMisfit([read], []);
+  expect(parseMisfit(detail)).toEqual(misfit);
+  expect(misfit).toEqual({
     request: 'get("/moved from here")',
     from: 5,
     to: 6.25,
     found: '"no leader"',
     possible: "nothing at revision 1",
   });
-  expect(misfitIn(misfitOf([read], [0]))).toBeNull();
+  expect(parseMisfit(findMisfit([read], [0]).detail)).toBeNull();
 });

@@ -1,4 +1,4 @@
-import { type Micros, SECOND } from "../../kernel/index.js";
+import { SECOND } from "../../kernel/index.js";
 import { describeRequest, describeResult } from "./describe.js";
 import type { StoreOperation } from "./evidence.js";
 import { perform } from "./perform.js";
@@ -9,10 +9,10 @@ import { EMPTY_STORE } from "./request.js";
  * Names the operation that does not fit into any order: the first to return of those that the longest partial
  * order leaves out, with what it returned and what was possible after that order.
  */
-export function misfitOf(
+export function findMisfit(
   operations: readonly StoreOperation[],
   partial: readonly number[],
-): string {
+): { readonly detail: string; readonly misfit?: Misfit } {
   const placed = new Set(partial);
   let misfit: StoreOperation | null = null;
   for (const [index, operation] of operations.entries()) {
@@ -20,7 +20,7 @@ export function misfitOf(
     if (misfit === null || operation.return < (misfit.return ?? 0)) misfit = operation;
   }
   const all = `no order explains the ${operations.length} operations`;
-  if (misfit === null) return all;
+  if (misfit === null) return { detail: all };
   const { states, last } = replay(operations, partial);
   const { input, output, call, return: returned } = misfit;
   const possible = perform(states.get(last) ?? EMPTY_STORE, input);
@@ -29,14 +29,17 @@ export function misfitOf(
       ? "an unknown result"
       : resultText(output.refusal, output.result, output.revision);
   const expected = resultText(possible.refusal, possible.result, possible.state.revision);
-  const when = `${seconds(call)} to ${seconds(returned ?? call)}`;
-  return (
-    `${all}: ${describeRequest(input)} from ${when} returned ${told}, ` +
-    `but after the ${partial.length} operations that fit, ${expected} was possible`
-  );
+  const request = describeRequest(input);
+  const [from, to] = [call / SECOND, (returned ?? call) / SECOND];
+  return {
+    detail:
+      `${all}: ${request} from ${from.toFixed(3)} s to ${to.toFixed(3)} s returned ${told}, ` +
+      `but after the ${partial.length} operations that fit, ${expected} was possible`,
+    misfit: { request, from, to, found: spelledOut(told), possible: spelledOut(expected) },
+  };
 }
 
-/** What `misfitOf` has put into words. Times are in seconds, rounded to ms. */
+/** An operation that fits into no order. Times are in seconds, and results are spelled out. */
 export interface Misfit {
   readonly request: string;
   readonly from: number;
@@ -48,8 +51,8 @@ export interface Misfit {
 const MISFIT =
   /operations: (.+) from ([\d.]+) s to ([\d.]+) s returned (.+), but after the \d+ operations that fit, (.+) was possible$/s;
 
-/** Reads the detail of a violation, which is all that a log stores. Results that are short there are spelled out. */
-export function misfitIn(detail: string): Misfit | null {
+/** Reads the detail of a violation, which is all that a log stores. Its times are rounded to ms. */
+export function parseMisfit(detail: string): Misfit | null {
   const [, request, from, to, found = "", possible = ""] = MISFIT.exec(detail) ?? [];
   if (request === undefined) return null;
   return {
@@ -75,8 +78,4 @@ function resultText(
 ): string {
   if (refusal !== null) return JSON.stringify(refusal);
   return `${describeResult(result)}at revision ${revision ?? "unknown"}`;
-}
-
-function seconds(at: Micros): string {
-  return `${(at / SECOND).toFixed(3)} s`;
 }

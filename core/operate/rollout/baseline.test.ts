@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { DAY, MINUTE, SECOND } from "../../kernel/index.js";
-import { BASELINE } from "../status/index.js";
 import { FakeHosts, packageHosts, rebooted, versions } from "./testing/hosts.js";
 
 const ALL = ["shop.service", "mount /srv", "port 443"];
@@ -137,7 +136,7 @@ test("a host that is done is still judged, but not a month later", () => {
 });
 
 test("a baseline that cannot be read is not a healthy one", () => {
-  const unread = { unknown: [`${BASELINE}: no bus`] };
+  const unread = { unread: { baseline: "no bus" } };
   const before = packageHosts(1);
   before.shows = () => unread;
   expect(before.start({}, PLAIN).finish().outcome).toBe("halted");

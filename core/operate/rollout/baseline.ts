@@ -4,16 +4,13 @@
  */
 import { nameMatches } from "../../kernel/index.js";
 import { listNames } from "../../text/words/index.js";
-import { type Baseline, type HostStatus, unreadBaseline } from "../status/index.js";
+import { type Baseline, describeUnread, type HostStatus } from "../status/index.js";
 import type { Subject } from "./change.js";
 import type { DriverPolicy } from "./config.js";
 import type { Note } from "./events.js";
 import { isOfRollout } from "./progress.js";
 import { isOpen } from "./state.js";
 import type { Symptom } from "./tracked.js";
-
-/** The end of the sentence that names what a host has lost. */
-export const NOT_UP_NOW = "up before the update, but not now";
 
 /** Whether the policy lets a service, a mount or a port disappear. */
 export const isIgnored = ({ ignored = [] }: DriverPolicy, name: string): boolean =>
@@ -41,7 +38,7 @@ export function baselineSymptom(
   note: Note | null = host.note,
 ): Symptom | null {
   if (note?.baseline === undefined || !(isOpen(note) || isOfRollout(state, note))) return null;
-  const unread = unreadBaseline(status);
+  const [unread] = describeUnread(status, ["baseline"]);
   if (unread !== undefined) return { detail: unread, isOwn: false, isUnknown: true };
   const excused = note.isOut ? (note.stopped ?? []) : [];
   const lost = lostFrom(note.baseline, status).filter(
@@ -49,7 +46,7 @@ export function baselineSymptom(
   );
   if (lost.length === 0) return null;
   const were = lost.length === 1 ? "was" : "were";
-  return { detail: `${listNames(lost)} ${were} ${NOT_UP_NOW}`, isOwn: true };
+  return { detail: `${listNames(lost)} ${were} up before the update, but not now`, isOwn: true };
 }
 
 /** The baseline for the note of a new update. After trouble it includes the earlier one, which has what the host has lost. */

@@ -1,5 +1,4 @@
 import { haltCause } from "../../rules/policy/index.js";
-import { wording } from "../../text/words/index.js";
 import {
   type Context,
   type DriverState,
@@ -12,10 +11,6 @@ import {
   standingOf,
 } from "./state.js";
 import { isWatched } from "./watch.js";
-
-/** The details with which a driver halts for a silent host. */
-export const NOT_RETURNED = wording("it did not return from its reboot: {error}");
-const NOT_ANSWERING = wording("it does not answer: {error}");
 
 /** Applies the halt rules. At the end, any failed or silent host means that the rollout is not done. */
 export function haltedBy(context: Context, isEnd: boolean): Ending | null {
@@ -40,9 +35,9 @@ export function haltedBy(context: Context, isEnd: boolean): Ending | null {
   }
   const [host] = gone;
   if (host === undefined) return null;
-  const { write } = host.update.leftBoot === host.status?.bootId ? NOT_RETURNED : NOT_ANSWERING;
-  const detail =
-    host.silence === null ? "its step does not end" : write({ error: host.silence.error });
+  const isRebooting = host.update.leftBoot === host.status?.bootId;
+  const what = isRebooting ? "it did not return from its reboot" : "it does not answer";
+  const detail = host.silence === null ? "its step does not end" : `${what}: ${host.silence.error}`;
   return { outcome: "halted", cause: "silent", host: host.name, detail };
 }
 

@@ -20,7 +20,7 @@
  */
 export { hindrance, threatToWayBack } from "./agents.js";
 export { keptSlot, lastUpdateIn, returnsAll, wayBackOf } from "./back.js";
-export { isIgnored, NOT_UP_NOW } from "./baseline.js";
+export { isIgnored } from "./baseline.js";
 export {
   DEFAULT_DRIVER_POLICY,
   type DrainPolicy,
@@ -33,7 +33,6 @@ export {
 } from "./config.js";
 export { awaitedVolumes, nextInDrain, obstaclesIn, obstaclesText } from "./drain-order.js";
 export { rolloutDriver } from "./driver.js";
-export { NOT_RETURNED } from "./ending.js";
 export type {
   Change,
   ChangeResult,
@@ -74,6 +73,6 @@ export {
 } from "./state.js";
 export { steeringOf } from "./steer.js";
 export { spareSlot } from "./steps.js";
+export { isStoredLoginError, parseReason, type StoredReason } from "./stored-reason.js";
 export { type Timetable, timetableOf } from "./timetable.js";
 export { wavesStart } from "./turn.js";
-export { isLoginError, NOT_JUDGED } from "./unconfirmed.js";

@@ -1,6 +1,11 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
 import { quorumOf } from "../../rules/policy/index.js";
-import type { HostStatus, MemberStatus, MemberTrouble } from "../status/index.js";
+import {
+  describeUnread,
+  type HostStatus,
+  type MemberStatus,
+  type MemberTrouble,
+} from "../status/index.js";
 import { alarmText } from "./health.js";
 import { type Context, isOpen, isServing } from "./state.js";
 import type { Tracked } from "./tracked.js";
@@ -68,7 +73,7 @@ export function quorumProblem(
   const members = peersOf(hosts, host);
   const voters = Math.max(...members.map(({ status }) => status?.etcd?.voters ?? 0));
   if (voters === 0 || host.status.etcd?.role === "unknown") {
-    return ["the members of etcd are unknown", ...(host.status.unknown ?? [])].join("; ");
+    return ["the members of etcd are unknown", ...describeUnread(host.status)].join("; ");
   }
   const down = members.filter(
     (other) =>

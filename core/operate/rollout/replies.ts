@@ -13,8 +13,9 @@ import {
   wait,
 } from "./state.js";
 import { tellFailure } from "./steps.js";
+import { parseReason } from "./stored-reason.js";
 import type { Tracked } from "./tracked.js";
-import { explainGuard, isLoginError } from "./unconfirmed.js";
+import { explainGuard } from "./unconfirmed.js";
 import { verdictAnswered } from "./verdict.js";
 import { isWatched, sawStrayBoot } from "./watch.js";
 
@@ -30,16 +31,22 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     const latest = reading.status === null ? reading.error : "it is shutting down";
     const isRebooting = host.update.leftBoot === host.status?.bootId;
     // The reboot by the guard unit brings errors of its own, which would hide the cause.
-    const loginError = isOpen(host.note)
-      ? [latest, host.silence?.error ?? ""].find(isLoginError)
-      : undefined;
-    const error = loginError ?? latest;
+    const isRefused = reading.status === null && reading.isLoginError === true;
+    const kept =
+      !isRefused && isOpen(host.note) && host.silence?.isLoginError ? host.silence : null;
+    const [error, isLoginError] = [kept?.error ?? latest, isRefused || kept !== null];
     // The other answers have aged while this one was awaited.
     if (host.silence === null) for (const other of [state, ...state.hosts]) other.survey = null;
-    host.silence = { since: host.askedAt, waited: host.waiting, ...host.silence, error };
+    host.silence = {
+      since: host.askedAt,
+      waited: host.waiting,
+      ...host.silence,
+      error,
+      isLoginError,
+    };
     if (now - host.silence.since >= TRANSIENT) host.trial.healthySince = null;
     const matters = !isObserved(state, host) || isWatched(state, host) || host.status?.etcd != null;
-    if (isRebooting) wait(context, host, "reboot", loginError ?? "");
+    if (isRebooting) wait(context, host, "reboot", isLoginError && isOpen(host.note) ? error : "");
     else wait(context, host, "answer", error, matters ? undefined : BYSTANDER_POLL);
     host.checkup.isRunning ||= isWatched(state, host);
   } else {
@@ -82,8 +89,15 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     }
     host.note = note;
     const failure = failureOf(state, host);
-    if (failure !== null && host.soak.lateFailure === null) {
-      tellFailure(context, host, state.config.version, explainGuard(failure, before));
+    if (failure !== null && host.soak.lateFailure === null && host.update.failure === null) {
+      const isByGuard = parseReason(failure.detail) === "guard";
+      tellFailure(
+        context,
+        host,
+        state.config.version,
+        isByGuard ? explainGuard(failure, before) : failure,
+      );
+      if (isByGuard) host.update.guardFailure = failure;
     }
     // The first look says which hosts are done. On the way back, it also says which are in need.
     if (host.lookNo === 0)

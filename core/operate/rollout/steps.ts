@@ -2,11 +2,11 @@ import { isNewer } from "../../rules/policy/index.js";
 import {
   armedSlot,
   bootedSlot,
+  describeUnread,
   fallbackSlot,
   type HostStatus,
   isUnconfirmed,
   type SlotStatus,
-  unreadBaseline,
 } from "../status/index.js";
 import { bootedUpdate, carriedUpdate, keptSlot } from "./back.js";
 import { baselineFor, baselineSymptom } from "./baseline.js";
@@ -105,7 +105,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     version !== "" && status.slots.some((slot) => !slot.isBooted && slot.state !== "bad");
   const symptom = symptomOf(subject, false, mayLoseSlot && !acceptsUnhealthy);
   if (symptom === "awaited") return;
-  const unread = acceptsUnhealthy ? undefined : unreadBaseline(status);
+  const [unread] = acceptsUnhealthy ? [] : describeUnread(status, ["baseline"]);
   if (symptom !== null) {
     wait(context, host, "health", `not healthy before its update: ${symptom.detail}`);
   } else if (unread !== undefined) wait(context, host, "health", `it has no baseline: ${unread}`);
@@ -150,7 +150,8 @@ export function continueUpdate(
   if (status.isInstalling || (note.from !== "" && bootedSlot(status) === undefined)) {
     host.update.stuckSince ??= context.now;
     if (status.isInstalling) wait(context, host, "install", "it is still running");
-    else wait(context, host, "answer", status.unknown?.join("; ") ?? "its slots are unknown");
+    else
+      wait(context, host, "answer", describeUnread(status).join("; ") || "its slots are unknown");
   } else if (isJudged(note)) returnToService(subject, note);
   else if (note.failure !== null) goBack(subject, note, note.failure);
   else if (host.update.failure !== null) fail(subject, note, host.update.failure);
@@ -376,6 +377,7 @@ export function tellFailure(
 ): void {
   if (host.update.failure !== null) return;
   host.update.failure = failure;
+  delete host.update.guardFailure;
   out.facts.push({ kind: "rollout.failed", host: host.name, version, ...failure });
 }
 

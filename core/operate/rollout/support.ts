@@ -1,4 +1,4 @@
-import { bootedSlot, type HostStatus } from "../status/index.js";
+import { bootedSlot, describeUnread, type HostStatus } from "../status/index.js";
 import { hindrance } from "./agents.js";
 import type { DriverState, Ending } from "./state.js";
 import type { Tracked } from "./tracked.js";
@@ -14,7 +14,7 @@ function unsupported(status: HostStatus, version: string): string {
   if (hasNoSlots)
     return `it has no slots to install into; ${commands}, or only reboot it, without --to`;
   if (bootedSlot(status) === undefined)
-    return status.unknown?.join("; ") ?? "its booted slot is unknown";
+    return describeUnread(status).join("; ") || "its booted slot is unknown";
   const needsTwo = system === "rauc" || system === "flatcar";
   return needsTwo && slots.length !== 2 ? `it has ${slots.length} root slots, not 2` : "";
 }

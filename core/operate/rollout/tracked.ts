@@ -65,6 +65,7 @@ interface Pace {
   silence: {
     readonly since: Micros;
     readonly error: string;
+    readonly isLoginError: boolean;
     readonly waited: Pace["waiting"];
   } | null;
 }
@@ -96,6 +97,8 @@ interface Update {
   isWithdrawn?: true;
   /** A failure that the note may not have yet. */
   failure: HostUpdateFailure | null;
+  /** The failure as the guard unit noted it, if `failure` explains that one. */
+  guardFailure?: HostUpdateFailure;
   /** Whether the way back failed too, so that no step is left. */
   isAbandoned: boolean;
 }
@@ -120,6 +123,8 @@ interface Soak {
   /** When it last had trouble from which it recovered. */
   flappedAt: Micros | null;
   lateFailure: HostUpdateFailure | null;
+  /** Present if the host could not store that failure. The failure's detail tells the operator so. */
+  isFailureUnstored?: true;
   /** This driver's last verdict, for the next driver. No tries are left once the host has stored it, or cannot. */
   judged?: { readonly verdict: LateHealth; triesLeft: number; sentAtLook: number };
 }

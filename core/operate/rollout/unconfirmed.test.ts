@@ -12,11 +12,11 @@ function takenBack(error: string) {
   const host = world.host("h2");
   const driver = world.start();
   world.runUntil(() => !host.isUp);
-  world.after(MINUTE, () => Object.assign(host, { error }));
+  world.after(MINUTE, () => Object.assign(host, { error, refusesLogin: error === KEY }));
   world.after(3 * MINUTE, () => {
     const failure = { cause: "unhealthy", detail: GUARD };
     const note = { ...host.note, phase: "rebooting-back", bootId: "boot-1", failure };
-    world.reset(Object.assign(host, { note, next: "A", error: "no route" }));
+    world.reset(Object.assign(host, { note, next: "A", error: "no route", refusesLogin: false }));
   });
   return { world, host, driver };
 }

@@ -105,4 +105,5 @@ function giveUp(host: Tracked, reason: string): void {
   if (host.soak.lateFailure === null) return;
   const detail = `${host.soak.lateFailure.detail}; the next run may not know this, because the host could not store it: ${reason}`;
   host.soak.lateFailure = { ...host.soak.lateFailure, detail };
+  host.soak.isFailureUnstored = true;
 }

@@ -17,7 +17,6 @@ export {
 export {
   type AgentStatus,
   armedSlot,
-  BASELINE,
   type Baseline,
   bootedSlot,
   downloadedSlot,
@@ -35,11 +34,8 @@ export {
   type RolloutTrace,
   type SlotStatus,
   STEADY,
-  UNREAD,
   type UnitStatus,
   type UpdateSystem,
-  unreadBaseline,
-  unreadUpdates,
 } from "./status.js";
 export {
   type HostState,
@@ -48,6 +44,12 @@ export {
   type SurveyedHost,
   survey,
 } from "./survey.js";
+export {
+  describeUnread,
+  PART_NAMES,
+  type StatusPart,
+  unreadUpdates,
+} from "./unread.js";
 export {
   type ClusterFact,
   type ClusterStimulus,

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
-import { wording } from "../../text/words/index.js";
+import type { Unread } from "./unread.js";
 
 /** How a host installs and boots releases. `packages`: it has no slots, as Debian. `commands`: a rollout's policy says how. */
 export type UpdateSystem =
@@ -219,14 +219,20 @@ export interface HostStatus {
   readonly inhibitors?: readonly string[];
   /** Only `orrery status` reads it. Absent if no rollout has left anything. */
   readonly rollout?: RolloutTrace;
-  /** What could not be read, each with its reason: `slots: needs root`. */
-  readonly unknown?: readonly string[];
+  /** Absent if all of it could be read. */
+  readonly unread?: Unread;
 }
 
 /** The status of a host, or why there is none. */
 export type HostReading =
   | { readonly name: string; readonly status: HostStatus }
-  | { readonly name: string; readonly status: null; readonly error: string };
+  | {
+      readonly name: string;
+      readonly status: null;
+      readonly error: string;
+      /** Present if the host runs, but allows no login. The other errors are part of every reboot. */
+      readonly isLoginError?: true;
+    };
 
 type WithSlots = Pick<HostStatus, "slots">;
 
@@ -272,17 +278,3 @@ const timeless = (status: HostStatus): string =>
   JSON.stringify(status, (key, value: unknown) =>
     key === "uptime" || key === "askedAgo" ? undefined : value,
   );
-
-/** An item of `HostStatus.unknown`. */
-export const UNREAD = wording("{what}: {reason}");
-
-/** The item of `unknown` that leaves open whether an update waits. */
-export const unreadUpdates = ({ unknown = [] }: Pick<HostStatus, "unknown">): string | undefined =>
-  unknown.find((text) => ["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""));
-
-/** What `unknown` calls the baseline. */
-export const BASELINE = "running services";
-
-/** The item of `unknown` that says why a host has no baseline. */
-export const unreadBaseline = ({ unknown = [] }: Pick<HostStatus, "unknown">): string | undefined =>
-  unknown.find((text) => UNREAD.read(text)?.what === BASELINE);

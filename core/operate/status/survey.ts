@@ -12,8 +12,8 @@ import {
   type HostStatus,
   isAnswering,
   type LockStatus,
-  unreadUpdates,
 } from "./status.js";
+import { unreadUpdates } from "./unread.js";
 import { failedVersion, hostWarnings, type Warning } from "./warnings.js";
 
 /**

@@ -9,8 +9,8 @@ import {
   type HostStatus,
   isUnconfirmed,
   type MemberTrouble,
-  UNREAD,
 } from "./status.js";
+import { PART_NAMES, type StatusPart } from "./unread.js";
 
 /** Something that does no harm yet, or that nobody would notice. Hosts with the same text share a warning. */
 export interface Warning {
@@ -110,11 +110,10 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
   ["failed-units", ({ failedUnits: u }) => u.length > 0 && `failed units: ${u.join(", ")}`],
   [
     "unknown",
-    ({ unknown = [] }) =>
-      unknown.map((text) => {
-        const unread = UNREAD.read(text);
-        return unread === null ? text : `${unread.what} not known (${unread.reason})`;
-      }),
+    ({ unread = {} }) =>
+      Object.entries(unread).map(
+        ([part, reason]) => `${PART_NAMES[part as StatusPart]} not known (${reason})`,
+      ),
   ],
 ];
 

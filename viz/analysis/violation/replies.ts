@@ -1,4 +1,4 @@
-import { misfitIn } from "../../../core/clients/workload/index.js";
+import { parseMisfit } from "../../../core/clients/workload/index.js";
 import { type Fields, fieldsOf, numberOf, printable, textOf } from "../../../core/view/index.js";
 import {
   facts,
@@ -17,7 +17,6 @@ import {
 } from "./story.js";
 import { phrased } from "./words.js";
 
-/** What the check says of the request that fits into no order. */
 /** A request of a client, with its reply. */
 interface Call {
   readonly asked: LoggedFact;
@@ -29,7 +28,7 @@ interface Call {
 
 /** A reply that no order of the requests explains: a stale read, or a write that others contradict. */
 export function impossibleReply(timeline: Timeline, { detail }: Violation): ViolationStory | null {
-  const misfit = misfitIn(detail);
+  const misfit = parseMisfit(detail);
   if (misfit === null) return null;
   const { request, from, to, found, possible } = misfit;
   const call = callAt(timeline, from, to);

@@ -1,4 +1,3 @@
-import { UNREAD } from "../../../../core/operate/status/index.js";
 import type { Look } from "../look.js";
 import type { SystemStatus } from "./system.js";
 
@@ -21,7 +20,7 @@ export function readNixos(look: Look): SystemStatus {
   if (!look.has("nixos-active")) {
     // After `nixos-rebuild boot` a reboot is due, but after `nixos-rebuild test` a reboot would undo the change.
     const reason = "the running generation is not that of the system's profile";
-    look.unknown.push(UNREAD.write({ what: "updates", reason }));
+    look.doubt("updates", reason);
   }
   return { slots: [], needsReboot: false };
 }

@@ -39,6 +39,7 @@ export class FakeHost {
   isUp = true;
   /** Why a look fails while it is not up. */
   error = "no route";
+  refusesLogin = false;
   isChanging = false;
   role: MemberStatus["role"] | null = "follower";
   claim: Claim | null = null;
@@ -228,7 +229,12 @@ export class FakeHosts {
       const { isUp, claim, note } = host;
       if (effect.kind === "look") {
         const silent = {
-          reading: { name, status: null, error: host.error },
+          reading: {
+            name,
+            status: null,
+            error: host.error,
+            ...(host.refusesLogin && { isLoginError: true as const }),
+          },
           claim: null,
           note: null,
         };

@@ -1,4 +1,4 @@
-import { isLoginError, NOT_JUDGED, NOT_RETURNED } from "../../../../core/operate/rollout/index.js";
+import { parseReason, type StoredReason } from "../../../../core/operate/rollout/index.js";
 import { agreeing, printable, rolloutTitle, says, textOf } from "../../../../core/view/index.js";
 import {
   factAt,
@@ -83,7 +83,8 @@ export function withOldLast(timeline: Timeline, problems: readonly Problem[]): r
 /** The root cause and the words for each cause with which a driver ends. The first row that matches decides. */
 const ENDINGS: readonly (readonly [
   cause: string,
-  detail: Pick<RegExp, "test">,
+  /** One of our reasons, or a pattern for the words of the update system. */
+  reason: StoredReason | RegExp,
   kind: string,
   words: string,
 ])[] = [
@@ -109,34 +110,20 @@ const ENDINGS: readonly (readonly [
   ],
   ["wrong-version", /^/, "wrong-image", "on HOST, DETAIL"],
   ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
-  [
-    "unhealthy",
-    { test: (detail) => detail.includes(NOT_JUDGED) },
-    "rollout-interrupted",
-    "on HOST, DETAIL",
-  ],
-  ["unhealthy", /^no driver confirmed/, "bad-release", "on HOST, DETAIL"],
+  ["unhealthy", "unjudged", "rollout-interrupted", "on HOST, DETAIL"],
+  ["unhealthy", "guard", "bad-release", "on HOST, DETAIL"],
+  ["unhealthy", "guard-explained", "bad-release", "on HOST, DETAIL"],
   ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
   ["failed-late", /^/, "bad-release", "HOST was done, and then not healthy any more: DETAIL"],
   ["hook", /^/, "rollout-blocked", "for HOST, DETAIL"],
   ["newer", /^/, "rollout-policy", "HOST was left out, because DETAIL"],
-  ["unsupported", /^it is unknown whether/, "rollout-policy", "HOST was left out, because DETAIL"],
+  ["unsupported", "reboot-doubt", "rollout-policy", "HOST was left out, because DETAIL"],
   ["unreachable", /^/, "rollout-policy", "HOST did not answer at the start, and was left out"],
   ["no-kept-slot", /^/, "rollout-blocked", "HOST could not go back, because DETAIL"],
   ["taken-back", /^/, "rollout-interrupted", "on HOST, DETAIL"],
   ["step-failed", /^/, "update-step-failed", "on HOST, DETAIL"],
-  [
-    "silent",
-    { test: (detail) => isLoginError(NOT_RETURNED.read(detail)?.error ?? "") },
-    "bad-release",
-    "HOST allowed no login (DETAIL)",
-  ],
-  [
-    "silent",
-    { test: (detail) => NOT_RETURNED.read(detail) !== null },
-    "bad-release",
-    "HOST did not return from its reboot",
-  ],
+  ["silent", "no-login", "bad-release", "HOST allowed no login (DETAIL)"],
+  ["silent", "not-returned", "bad-release", "HOST did not return from its reboot"],
   ["silent", /^/, "unknown", "HOST was silent (DETAIL)"],
   ["blocked", /^/, "rollout-blocked", "HOST could not go: DETAIL"],
   ["interrupted", /^/, "rollout-interrupted", "an operator interrupted it"],
@@ -145,10 +132,12 @@ const ENDINGS: readonly (readonly [
   ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
 ];
 
-const endingOf = (fact: LoggedFact): (typeof ENDINGS)[number] | undefined =>
-  ENDINGS.find(
-    ([cause, detail]) => cause === said(fact, "cause") && detail.test(said(fact, "detail")),
-  );
+function endingOf(fact: LoggedFact): (typeof ENDINGS)[number] | undefined {
+  const detail = said(fact, "detail");
+  const matches = (reason: StoredReason | RegExp): boolean =>
+    reason instanceof RegExp ? reason.test(detail) : reason === parseReason(detail);
+  return ENDINGS.find(([cause, reason]) => cause === said(fact, "cause") && matches(reason));
+}
 
 /** A unit that ran before an update, and not in the boot for which the driver then blamed the release. */
 export const byFailedRelease: Rule = (timeline, question) => {
@@ -196,7 +185,7 @@ export const byEndOfRollout: Rule = (timeline, question) => {
   const root = {
     ...rootCause(kind, question.hosts, failed),
     ...(isBack && { next }),
-    ...(detail.includes(NOT_JUDGED) && { next: "run the same rollout again with --retry" }),
+    ...(parseReason(detail) === "unjudged" && { next: "run the same rollout again with --retry" }),
   };
   const own = { who: [], text, facts: shown, cause: root };
   if (cause !== "silent" && cause !== "install-interrupted") return own;

@@ -201,3 +201,18 @@ test("a member of etcd counts as away from the start of its patch", () => {
   expect(world.start({ maxReboots: 3 }, PATCH).finish().outcome).toBe("done");
   expect(others).toEqual([0, 0, 0]);
 });
+
+test("a patch waits if another member of etcd fails while its host leaves service", () => {
+  const world = new FakeHosts(3);
+  const other = world.host("h3");
+  world.hook = ({ name }, command) => {
+    if (name !== "h3" && command === "out") other.isUp = false;
+    return "";
+  };
+  const driver = world.start(HOOKS, PATCH);
+  driver.finish();
+  expect(steps(world, /out|install/)).toMatch(/^h[12] out$/);
+  expect(driver.facts).toContainEqual(
+    expect.objectContaining({ kind: "rollout.waiting", reason: "quorum" }),
+  );
+});

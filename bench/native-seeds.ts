@@ -2,7 +2,7 @@
 
 import { readSync, writeSync } from "node:fs";
 import { cluster } from "../check/index.js";
-import { runCampaign } from "../check/search/testing/campaign.js";
+import { runCampaign } from "../check/subjects/testing/campaign.js";
 import { usage } from "../sim/programs/native/testing/usage.js";
 import { tuneEngine } from "../sim/threads/index.js";
 

@@ -2,8 +2,8 @@
 
 import { writeSync } from "node:fs";
 import { cluster } from "../check/index.js";
-import type { CheckLimits } from "../check/search/index.js";
-import { runCampaign } from "../check/search/testing/campaign.js";
+import type { CheckLimits } from "../check/subjects/index.js";
+import { runCampaign } from "../check/subjects/testing/campaign.js";
 import { usage } from "../sim/programs/native/testing/usage.js";
 import { tuneEngine } from "../sim/threads/index.js";
 import type { SeedJob } from "./native-seeds.js";

@@ -160,12 +160,16 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
   check: [
     "search client plan",
+    "programs",
+    "web",
+    "subjects",
     "report procfile queue thread",
     "compose",
     "project",
     "cluster exec",
     "manifests butane",
   ],
+  "check/web": ["client phases"],
   "sim/programs": [
     "statements",
     "runtime",
@@ -252,6 +256,13 @@ test("between folders, arrows point to core, and viz never reads a world", () =>
   expect(wrong.map(show)).toEqual([]);
 });
 
+test("the search imports no kind of subject", () => {
+  const wrong = sources("check/search")
+    .flatMap(importsOf)
+    .filter(({ target }) => /^(check\/(?!search\/)|sim\/(programs|manifests|go)\/)/.test(target));
+  expect(wrong.map(show)).toEqual([]);
+});
+
 test("the simulator takes only the analysis of logs from viz, and only to judge a run", () => {
   const wrong = importsIn("sim")
     .filter((i) => top(i.target) === "viz")
@@ -263,7 +274,7 @@ test("the simulator takes only the analysis of logs from viz, and only to judge 
 
 // The members are the servers of `orrery serve` behind a simulated socket, and simulate nothing themselves.
 test("only the thread of programs, its client and etcd's members enter the simulated Linux", () => {
-  const inside = /^(sim\/programs|check\/(thread|client)|adapters\/serve\/members)\//;
+  const inside = /^(sim\/programs|check\/(thread|client|web\/client)|adapters\/serve\/members)\//;
   const wrong = ["sim", "viz", "adapters", "check", "bin"]
     .flatMap(importsIn)
     .filter((i) => i.target.startsWith("sim/programs/") && !inside.test(i.from));

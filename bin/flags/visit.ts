@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import { readHar, visitFileOf } from "../../check/client/index.js";
+import { readHar, visitFileOf } from "../../check/web/client/index.js";
 import { commandLine } from "../terminal/invocation.js";
 import { refuseIn } from "../terminal/refuse.js";
 import type { Options } from "./options.js";

@@ -1,7 +1,7 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
 import { cluster } from "../../check/cluster/index.js";
-import { endingWhenKept } from "../../check/search/phases/early-audit.js";
+import { endingWhenKept } from "../../check/programs/index.js";
 import { THIS_THREAD } from "../../sim/runs/index.js";
 import { NO_FAULTS } from "../../sim/scenario/index.js";
 import { scratch } from "../testing/program.js";

@@ -1,4 +1,4 @@
-import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Part } from "../../sim/programs/runtime/index.js";
 import {
   type AuditResult,
@@ -7,13 +7,11 @@ import {
   trialsIn,
   type WritesAudit,
 } from "../../sim/runs/index.js";
-import { isBatch, parseTrial, startTimeOf } from "../../sim/scenario/index.js";
+import { isBatch, startTimeOf } from "../../sim/scenario/index.js";
 import { AftermathWatch } from "./aftermath.js";
 import { Audit } from "./audit.js";
 import { BatchDriver } from "./batch.js";
 import { Client } from "./client.js";
-import { Deploy } from "./deploy/index.js";
-import { discover, tryOtherPorts } from "./discovery/index.js";
 import { FirstRun } from "./first-run.js";
 import { reportsFailure } from "./forms.js";
 import { withLeftBehind } from "./left-behind.js";
@@ -26,11 +24,8 @@ import { awaitPods } from "./pods.js";
 import { describeError } from "./protocols.js";
 import { Replicas } from "./replicas.js";
 import { RolloutClient } from "./rollout.js";
-import { runRoutes } from "./routes/index.js";
 import { writeUntil } from "./traffic.js";
 import { Transactions } from "./transactions.js";
-import { runTrials } from "./trials/index.js";
-import { Replay } from "./visit/index.js";
 
 /** From the last fault to the audit, so that hosts have booted. */
 const RECOVERY: Micros = 5 * SECOND;
@@ -41,7 +36,16 @@ const AFTER_RECOVERY: Micros = 4 * SECOND;
 /** After a slow start, the client writes so long before the first fault. */
 const LEAD: Micros = 8 * SECOND;
 
-export const client: Part = {
+/** What the client does in place of writing and auditing. */
+export interface Work {
+  /** Whether it starts the pods itself, and takes the place of a rollout. */
+  readonly deploys?: true;
+  run(): Promise<AuditResult>;
+  fact?(record: LogRecord): void;
+}
+
+/** @param otherWork - called once in each run; undefined if the client does its usual work */
+export const clientWith = (otherWork: (own: Client, lives: Lives) => Work | undefined): Part => ({
   begin(run) {
     const { workload, rehearsal } = run.simulation.scenario;
     if (workload === undefined) return {};
@@ -55,8 +59,8 @@ export const client: Part = {
         ),
       );
     const own: Client = new Client(guest ?? run.daemon(node), workload);
-    if (workload.replay) own.replay = new Replay(own, own.workload);
     const lives = new Lives(own);
+    const other = otherWork(own, lives);
     const ofOperator = workload.onlyOperates ? new ClientModule(own) : null;
     const module = own.access instanceof ClientModule ? own.access : ofOperator;
     const operator = module && new Operator(own, module);
@@ -67,14 +71,12 @@ export const client: Part = {
     const [batch] = run.simulation.plan.faults
       .filter(isBatch)
       .map((fault) => new BatchDriver(own, fault));
-    const deploy =
-      parseTrial(workload.trial)?.kind === "upgrade" ? new Deploy(own, lives) : undefined;
     own.process.enter(async () => {
       const problem = module && (await module.load());
       if (problem) return own.blameModule(problem);
-      const unready = own.pods && deploy === undefined ? await awaitPods(own, own.pods) : null;
-      const result =
-        unready ?? (await ((deploy ?? rollout)?.run() ?? workOf(own, lives, operator, batch)));
+      const unready = own.pods && !other?.deploys ? await awaitPods(own, own.pods) : null;
+      const work = other?.deploys ? other : (rollout ?? other);
+      const result = unready ?? (await (work?.run() ?? workOf(own, lives, operator, batch)));
       own.record("program.audited", {
         ...factOfAudit(result),
         ...lackOfLines(own, result),
@@ -88,11 +90,11 @@ export const client: Part = {
         operator?.fact(record);
         batch?.fact(record);
         rollout?.fact(record);
-        deploy?.fact(record);
+        other?.fact?.(record);
       },
     };
   },
-};
+});
 
 function lackOfLines({ process: { run } }: Client, result: AuditResult): { lacksNodeLines?: true } {
   const wantsLine = outageIn(result) !== undefined || Boolean(trialsIn(result)?.failures.length);
@@ -106,16 +108,9 @@ function workOf(
   operator: Operator | null,
   batch?: BatchDriver,
 ): Promise<AuditResult> {
-  const { purpose } = own.workload;
-  const trial = parseTrial(own.workload.trial);
-  if (trial?.kind === "routes") return runRoutes(own, lives);
-  if (trial?.kind === "steps" || trial?.kind === "start") return runTrials(own, lives, trial);
+  const { purpose, onlyReads } = own.workload;
   if (purpose?.kind !== "first-run") return writeAndAudit(own, lives, operator, batch);
-  if (own.workload.onlyReads) return firstReads(own, lives);
-  const { discovery, entrances } = purpose;
-  if (discovery !== undefined) return discover(own, lives, discovery, entrances);
-  const first = new FirstRun(own, lives).run();
-  return entrances ? first.then((result) => tryOtherPorts(own, lives, entrances, result)) : first;
+  return onlyReads ? firstReads(own, lives) : new FirstRun(own, lives).run();
 }
 
 async function writeAndAudit(

@@ -3,7 +3,9 @@ import { afterAll, expect, test } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { Pool, type Runner } from "../../sim/runs/index.js";
 import { dependenciesOf, isBatch } from "../../sim/scenario/index.js";
-import { type CheckLimits, faultsFor, runCheck } from "../search/index.js";
+import { faultsFor } from "../programs/sweep/points.js";
+import type { CheckLimits } from "../subjects/row.js";
+import { runCheck } from "../subjects/table.js";
 import { cluster } from "./index.js";
 
 const { at, file } = scratch();

@@ -30,6 +30,15 @@ import {
   whyPassProvesNoFix,
 } from "../../sim/scenario/index.js";
 import {
+  loadWithFittingEngines,
+  mayAuditEarly,
+  type Remedy,
+  type Sweep,
+  scenarioOfFailure,
+  withChoices,
+  withFileSystems,
+} from "../programs/index.js";
+import {
   type Extent,
   engineLines,
   findingOf,
@@ -44,20 +53,8 @@ import {
   withDoubtOfVersion,
   type Zero,
 } from "../report/index.js";
-import {
-  type CheckLimits,
-  type CheckRow,
-  loadWithFittingEngines,
-  mainFailureOf,
-  mayAuditEarly,
-  type Remedy,
-  runCheck,
-  type Sweep,
-  scenarioOfFailure,
-  type Tally,
-  withChoices,
-  withFileSystems,
-} from "../search/index.js";
+import { mainFailureOf, type Tally } from "../search/index.js";
+import { type CheckLimits, type CheckRow, runCheck } from "../subjects/index.js";
 import { daemonSeedsOf } from "./daemons.js";
 
 /** Which runs to check. */

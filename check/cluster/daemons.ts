@@ -12,7 +12,7 @@ import {
   writeDuration,
   writeOnlyUnit,
 } from "../../sim/scenario/index.js";
-import type { CheckLimits } from "../search/index.js";
+import type { CheckLimits } from "../subjects/index.js";
 import { checkCopies, type ProgramOptions } from "./programs.js";
 import { refuseUnknownOptions } from "./unknown-options.js";
 import type { TimelineAction } from "./words.js";

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { THIS_THREAD } from "../../sim/runs/index.js";
 import { faultPlanFromJson } from "../../sim/scenario/index.js";
-import { kindsFor, runCheck } from "../search/index.js";
+import { kindsFor } from "../programs/sweep/points.js";
+import { runCheck } from "../subjects/table.js";
 import { type ClusterOptions, cluster, unique } from "./index.js";
 
 const { at, file } = scratch();

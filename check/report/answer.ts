@@ -1,6 +1,6 @@
 import { capitalised, counted, formatDuration, printable } from "../../core/view/index.js";
 import { type Tested, whenRebooted } from "../../sim/runs/index.js";
-import type { Sweep } from "../search/index.js";
+import type { Sweep } from "../programs/index.js";
 import { failedShare } from "./rollouts.js";
 
 /**

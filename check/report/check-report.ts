@@ -1,5 +1,5 @@
 /** What a check has found out, before it is put into words, JSON or JUnit. */
-import type { CheckResult } from "../search/index.js";
+import type { CheckResult } from "../subjects/index.js";
 import type { DrillReport } from "./drills.js";
 import type { ExplainedFinding, RealTimeTotals, WrittenFailure } from "./json.js";
 import type { ListedFinding } from "./listed.js";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NO_TRIALS } from "../../sim/runs/index.js";
-import { findingOfTrial } from "../search/phases/findings.js";
-import { findingOf } from "../search/testing/trials.js";
+import { findingOfTrial } from "../programs/findings.js";
+import { findingOf } from "../web/phases/testing/trials.js";
 import { deployRows, deploySentence } from "./deploy.js";
 
 test("only the row of a finding is accepted, or gets its command", () => {

@@ -1,7 +1,9 @@
 /** What the drills of an upgrade have found, as rows of the table and in words. */
 import { counted } from "../../core/view/index.js";
 import type { TrialsResult } from "../../sim/runs/index.js";
-import { type CheckFinding, type CheckRow, plainNameOf } from "../search/index.js";
+import type { CheckFinding } from "../programs/index.js";
+import { plainNameOf } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
 import type { DrillReport } from "./drills.js";
 
 /** A row with a finding has its state and its command from the list of findings. */

@@ -8,7 +8,8 @@ import {
   type Tested,
 } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
-import { type CheckFinding, type Drill, plainNameOf } from "../search/index.js";
+import type { CheckFinding, Drill } from "../programs/index.js";
+import { plainNameOf } from "../search/index.js";
 import { failedShare } from "./rollouts.js";
 
 /** What became of one drill. */

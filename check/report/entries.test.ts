@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NO_TRIALS, NOTHING_TESTED } from "../../sim/runs/index.js";
-import { findingOfTrial } from "../search/phases/findings.js";
-import { findingOf } from "../search/testing/trials.js";
+import { findingOfTrial } from "../programs/findings.js";
+import { findingOf } from "../web/phases/testing/trials.js";
 import { entryWarnings } from "./entries.js";
 
 const tally = { subject: { scenario: { hosts: [], workload: {} } }, tested: NOTHING_TESTED };

@@ -2,14 +2,9 @@
 import { printable } from "../../core/view/index.js";
 import { DEPLOY_DRILLS, hasComeThrough, surveyIn } from "../../sim/runs/index.js";
 import { isOfRoute, isPhrase, nearest, parseTrial, REAL_ADDONS } from "../../sim/scenario/index.js";
-import {
-  acceptedDrillOf,
-  type CheckRow,
-  entriesOf,
-  isBlocked,
-  type Tally,
-  withoutLevel,
-} from "../search/index.js";
+import { entriesOf, type Tally, withoutLevel } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
+import { acceptedDrillOf, isBlocked } from "../web/phases/index.js";
 import { unusedReports } from "./drills.js";
 import { staleRoutes } from "./routes.js";
 import type { Zero } from "./zeros.js";

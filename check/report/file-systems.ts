@@ -1,5 +1,6 @@
 import { FILE_SYSTEMS, type FileSystem, fileSystemChoiceOf } from "../../sim/scenario/index.js";
-import { changesFiles, type Tally } from "../search/index.js";
+import { changesFiles } from "../programs/index.js";
+import type { Tally } from "../search/index.js";
 
 const NAMES = { ext4: "ext4", xfs: "XFS", both: "ext4 and XFS, in turns" } as const;
 

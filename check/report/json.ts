@@ -1,6 +1,9 @@
 import type { JudgedProperty, Verdict } from "../../core/kernel/index.js";
 import type { Tested } from "../../sim/runs/index.js";
-import type { CheckFinding, CheckRow, ShrunkFailure, SuiteRow, Trials } from "../search/index.js";
+import type { CheckFinding } from "../programs/index.js";
+import type { ShrunkFailure, SuiteRow } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
+import type { Trials } from "../web/phases/index.js";
 import type { DrillReport } from "./drills.js";
 import type { Finding } from "./finding.js";
 import type { ListedFinding } from "./listed.js";

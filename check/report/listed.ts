@@ -3,7 +3,9 @@ import { stringify } from "yaml";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
-import { type CheckFinding, type CheckRow, plainNameOf } from "../search/index.js";
+import type { CheckFinding } from "../programs/index.js";
+import { plainNameOf } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
 import { trialStory } from "./trials.js";
 
 /** A finding with the command that runs it again. */

@@ -12,7 +12,9 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../sim/verdict/index.js";
-import { type CheckRow, faultsFor, suiteResultOf } from "../search/index.js";
+import { faultsFor } from "../programs/index.js";
+import { suiteResultOf } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
 import { passSentence } from "./answer.js";
 import type { CheckReport, SubjectReport } from "./check-report.js";
 import { type DrillReport, drillLines, writeOf } from "./drills.js";

@@ -1,6 +1,7 @@
 import { counted, formatDuration, printable } from "../../core/view/index.js";
 import { groupSentence, type TestedRequests } from "../../sim/runs/index.js";
-import type { Remedy, Tally } from "../search/index.js";
+import type { Remedy } from "../programs/index.js";
+import type { Tally } from "../search/index.js";
 import { podLines } from "./pods.js";
 import type { Zero } from "./zeros.js";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { NO_TRIALS, type RouteResult, type TrialsResult } from "../../sim/runs/index.js";
-import type { CheckFinding } from "../search/index.js";
-import { findingOfTrial } from "../search/phases/findings.js";
-import { findingOf } from "../search/testing/trials.js";
+import type { CheckFinding } from "../programs/findings.js";
+import { findingOfTrial } from "../programs/findings.js";
+import { findingOf } from "../web/phases/testing/trials.js";
 import { routesJson } from "./json.js";
 import { folded, routeLines, routeRows, routesSentence, staleRoutes } from "./routes.js";
 import { partialTrialZeros } from "./trial-zeros.js";

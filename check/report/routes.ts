@@ -2,13 +2,9 @@
 
 import { counted, printable } from "../../core/view/index.js";
 import type { RouteProgress, TrialsResult } from "../../sim/runs/index.js";
-import {
-  type CheckFinding,
-  type CheckRow,
-  entriesOf,
-  plainNameOf,
-  withoutLevel,
-} from "../search/index.js";
+import type { CheckFinding } from "../programs/index.js";
+import { entriesOf, plainNameOf, withoutLevel } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
 import type { DrillReport } from "./drills.js";
 import { limited } from "./tested.js";
 

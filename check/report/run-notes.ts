@@ -2,7 +2,7 @@ import type { LogRecord } from "../../core/kernel/index.js";
 import { fieldsOf, printable, textOf } from "../../core/view/index.js";
 import { aftermathIn, auditOfFact, LastWords, ProgramCounter } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
-import { harmIn } from "../search/index.js";
+import { harmIn } from "../programs/index.js";
 import { engineLines } from "./engines.js";
 import { lacksOf, machineWarnings, refusalsOf } from "./untested.js";
 

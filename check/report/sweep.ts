@@ -1,6 +1,6 @@
 import { counted, printable } from "../../core/view/index.js";
 import type { Tested } from "../../sim/runs/index.js";
-import { faultsFor, kindsFor, SWEPT_KINDS, type Sweep, type SweptKind } from "../search/index.js";
+import { faultsFor, kindsFor, SWEPT_KINDS, type Sweep, type SweptKind } from "../programs/index.js";
 import { limited } from "./tested.js";
 
 const WORDS: Readonly<Record<SweptKind, string>> = {

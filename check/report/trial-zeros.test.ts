@@ -4,10 +4,10 @@ import { type TrialsResult, WORKS_WITHOUT_FAULTS } from "../../sim/runs/index.js
 import { verdictOf } from "../../sim/runs/judges/judge.js";
 import { type Scenario, withTrial } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
-import type { Trials } from "../search/index.js";
-import { unlessLimited } from "../search/phases/first-run.js";
+import { unlessLimited } from "../search/limited.js";
 import { Tally } from "../search/tally.js";
 import { violating } from "../search/testing/runner.js";
+import type { Trials } from "../web/phases/trials.js";
 import type { CheckReport } from "./check-report.js";
 import { reportLines } from "./report.js";
 import { trialsSentence } from "./trials.js";

@@ -2,7 +2,8 @@
 
 import { counted } from "../../core/view/index.js";
 import { hasTrials, START_KILLS_MAX } from "../../sim/scenario/index.js";
-import { type CheckRow, type Trials, withDoubts } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
+import { type Trials, withDoubts } from "../web/phases/index.js";
 import { warningsOf } from "./listed.js";
 import { limited } from "./tested.js";
 import { leftForTime, unkilledText } from "./trials.js";

@@ -9,7 +9,7 @@ import {
   trialsIn,
 } from "../../sim/runs/index.js";
 import { parseTrial, START_KILLS_MAX } from "../../sim/scenario/index.js";
-import type { Trials } from "../search/index.js";
+import type { Trials } from "../web/phases/index.js";
 import { deploySentence } from "./deploy.js";
 import { drillLines } from "./drills.js";
 import { routeLines, routeRows, routesSentence } from "./routes.js";

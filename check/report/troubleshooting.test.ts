@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
-import type { CheckRow } from "../search/index.js";
 import { Tally } from "../search/tally.js";
+import type { CheckRow } from "../subjects/row.js";
 import { type GapKind, gapKindOf, SECTIONS, TROUBLESHOOTING_PAGE } from "./troubleshooting.js";
 
 const plain = scenarioOf(`orrery: 1

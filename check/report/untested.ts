@@ -18,7 +18,8 @@ import {
   trialOf,
 } from "../../sim/scenario/index.js";
 import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
-import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
+import { mainFailureOf, type Tally } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
 import { daemonZeros } from "./daemon-zeros.js";
 import { drillReport } from "./drills.js";
 import { unmatchedWords } from "./entries.js";

@@ -10,12 +10,9 @@ import {
 import { counted } from "../../core/view/index.js";
 import { hasComeThrough } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
-import {
-  type CheckFinding,
-  type CheckRow,
-  type ShrunkFailure,
-  situationsIn,
-} from "../search/index.js";
+import type { CheckFinding } from "../programs/index.js";
+import { type ShrunkFailure, situationsIn } from "../search/index.js";
+import type { CheckRow } from "../subjects/index.js";
 import { CLAIMS, heldProperty } from "./claims.js";
 import { type Gaps, openProperty } from "./untested.js";
 

@@ -1,48 +1,49 @@
 /**
- * The search: `runCheck` goes through the phases of a check, which ask `sim/runs` for runs and shrink what fails. Begin with
- * `phases/table.ts`.
+ * The search. `runSearch` goes through the phases that it is given, and knows no kind of subject. This folder also has the phases that
+ * all kinds share: kept failures, seeds and shrinking. Begin with `run.ts`, and see `check/subjects/table.ts` for who uses which.
  */
-
-export { type CheckResult, runCheck } from "./check.js";
-export { acceptedDrillOf, isBlocked } from "./phases/deploy.js";
-export { harmIn } from "./phases/drill-warnings.js";
-export type { Drill } from "./phases/drills.js";
-export type { EarlierFailure } from "./phases/earlier.js";
-export { mayAuditEarly, withAuditAt } from "./phases/early-audit.js";
-export { loadWithFittingEngines, withNative, withNativeAddons } from "./phases/engines.js";
-export { changesFiles, scenarioOfFailure, withFileSystems } from "./phases/file-systems.js";
+export { Accepted, type Cover } from "./accepted.js";
 export {
-  type CheckFinding,
   entriesOf,
+  eventOf,
+  type Finding,
+  findingOfRun,
   mainFailureOf,
+  namesOfWarning,
+  openFailures,
   plainNameOf,
-  toldFailures,
   withoutLevel,
-} from "./phases/findings.js";
-export type { Exploration } from "./phases/first-run.js";
-export { afterFirstRun, explore } from "./phases/first-run.js";
-export { investigate } from "./phases/investigate.js";
-export { hasSlowSeeds } from "./phases/operator-drills.js";
-export type { Remedy } from "./phases/remedies.js";
-export { type Repetition, repetitionOf, withChoices } from "./phases/repetition.js";
-export { writeScenario } from "./phases/scenario-text.js";
-export type { ShrunkFailure } from "./phases/shrink.js";
-export type { ScenarioSource, ShrunkScenario } from "./phases/shrink-scenario.js";
-export type { CheckLimits, CheckRow, Runners, Trials } from "./phases/state.js";
+} from "./findings.js";
+export { unlessAborted } from "./interruption.js";
+export { type Repeater, repeatKept } from "./kept.js";
+export { unlessLimited } from "./limited.js";
 export {
-  faultsFor,
-  kindsFor,
-  SWEPT_KINDS,
-  type Sweep,
-  type SweptKind,
-  sweepsToEnd,
-} from "./phases/sweep/index.js";
-export { withDoubts } from "./phases/trials.js";
+  type Phase,
+  type PhaseOutcome,
+  runSearch,
+  type SearchPlan,
+  type SearchResult,
+} from "./run.js";
+export {
+  type KeptFailure,
+  type Repetition,
+  type Runners,
+  Search,
+  type SearchLimits,
+  type SearchRow,
+} from "./search.js";
+export { type SeedHooks, SeedPhases } from "./seed-phases.js";
 export { runSeeds } from "./seeds.js";
+export { investigate } from "./shrink/investigate.js";
+export type { ScenarioSource, ShrunkScenario } from "./shrink/scenario.js";
+export { writeScenario } from "./shrink/scenario-text.js";
 export {
-  SUITE_SHRINK_MS,
-  type SuiteRow,
-  situationsIn,
-  suiteResultOf,
-} from "./suite.js";
+  type ShortFailure,
+  type ShrinkLimits,
+  type ShrinkShortcuts,
+  type ShrunkFailure,
+  singleFaultFailure,
+  withShortRun,
+} from "./shrink/shrink.js";
+export { SUITE_SHRINK_MS, type SuiteRow, situationsIn, suiteResultOf } from "./suite.js";
 export { Tally } from "./tally.js";

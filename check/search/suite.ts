@@ -1,8 +1,8 @@
 import type { SituationName } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { CheckResult } from "./check.js";
-import { mainFailureOf } from "./phases/findings.js";
-import type { ShrunkFailure } from "./phases/shrink.js";
+import { mainFailureOf } from "./findings.js";
+import type { SearchResult } from "./run.js";
+import type { ShrunkFailure } from "./shrink/shrink.js";
 
 /** Time for shrinking each failure of a suite. */
 export const SUITE_SHRINK_MS = 20_000;
@@ -34,7 +34,7 @@ export interface SuiteResult {
 }
 
 /** Keeps of a check what concerns a suite. */
-export function suiteResultOf({ rows, failed, failedAfterMs }: CheckResult): SuiteResult {
+export function suiteResultOf({ rows, failed, failedAfterMs }: SearchResult): SuiteResult {
   return {
     rows: rows.map(({ tally: { runs, events, simulated, spentMs }, findings }) => {
       return { runs, events, simulated, spentMs, failure: mainFailureOf({ findings }) };
@@ -46,5 +46,5 @@ export function suiteResultOf({ rows, failed, failedAfterMs }: CheckResult): Sui
 }
 
 /** The situations that at least one run reached, sorted. */
-export const situationsIn = (rows: CheckResult["rows"]): SituationName[] =>
+export const situationsIn = (rows: SearchResult["rows"]): SituationName[] =>
   [...new Set(rows.flatMap(({ tally }) => [...tally.situations.keys()]))].sort();

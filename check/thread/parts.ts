@@ -9,7 +9,8 @@ import { node } from "../../sim/programs/node/process/index.js";
 import { pods } from "../../sim/programs/pods/index.js";
 import type { Part } from "../../sim/programs/runtime/index.js";
 import { withSteps } from "../../sim/programs/steps.js";
-import { client } from "../client/index.js";
+import { clientWith } from "../client/index.js";
+import { webWork } from "../web/client/index.js";
 
 /**
  * The engines, and what programs can use. The first engine that runs a program gets it. `builtIns` is last, because the modules
@@ -22,7 +23,7 @@ export const PARTS: readonly Part[] = withSteps([
   go,
   node,
   pods,
-  client,
+  clientWith(webWork),
   gates,
   builtIns,
 ]);

@@ -1,6 +1,6 @@
 import { assert, expect, test, vi } from "vitest";
 import { cluster } from "../../check/index.js";
-import { runCheck } from "../../check/search/index.js";
+import { runCheck } from "../../check/subjects/index.js";
 import { loadPlugins } from "../../sim/index.js";
 import { runWatched, THIS_THREAD } from "../../sim/runs/index.js";
 import { propertiesOf } from "../../sim/runs/properties/property.js";

@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { runCampaign } from "../../check/search/testing/campaign.js";
+import { runCampaign } from "../../check/subjects/testing/campaign.js";
 import type { FleetProfile } from "../../sim/scenario/index.js";
 import { loadScenario, type Scenario } from "../../sim/scenario/index.js";
 import { integer, runCommand } from "../command-line.js";

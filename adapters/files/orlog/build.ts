@@ -17,6 +17,7 @@ export const DECISIVE: readonly string[] = [
   "viz/analysis",
   "check/thread",
   "check/client",
+  "check/web/client",
   "adapters/serve/members",
   "adapters/protocols/etcd",
   "adapters/clients",

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { repetitionOf } from "../../../check/programs/index.js";
 import type { SubjectReport } from "../../../check/report/index.js";
-import { type EarlierFailure, repetitionOf } from "../../../check/search/index.js";
+import type { KeptFailure } from "../../../check/search/index.js";
 import { printable } from "../../../core/view/index.js";
 import { writeFaultPlan } from "../../../sim/faults/index.js";
 import type { RunVerdict } from "../../../sim/runs/index.js";
@@ -24,7 +25,7 @@ export class FailureFolder {
   constructor(private readonly folder: string) {}
 
   /** Ends the program if a file is damaged. */
-  read(scenario: Scenario): EarlierFailure[] {
+  read(scenario: Scenario): KeptFailure[] {
     const { folder } = this;
     if (!existsSync(folder)) return [];
     if (!statusOf(folder)?.isDirectory())

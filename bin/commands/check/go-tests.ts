@@ -1,12 +1,10 @@
+import { mainFailureOf, type Runners, Tally } from "../../../check/search/index.js";
 import {
   type CheckLimits,
   type CheckResult,
   type CheckRow,
-  mainFailureOf,
-  type Runners,
   runCheck,
-  Tally,
-} from "../../../check/search/index.js";
+} from "../../../check/subjects/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { addTested, NOTHING_TESTED } from "../../../sim/runs/index.js";
 import { loadPlugins } from "../../../sim/simulation/index.js";

@@ -1,5 +1,6 @@
 /** What a check shows while it works. All of it goes to standard error. */
 
+import { faultsFor } from "../../../check/programs/index.js";
 import {
   drillCells,
   drillProgress,
@@ -7,7 +8,7 @@ import {
   rowInProgress,
   withoutCommands,
 } from "../../../check/report/index.js";
-import { type CheckLimits, faultsFor } from "../../../check/search/index.js";
+import type { CheckLimits } from "../../../check/subjects/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import type { RouteProgress, RunVerdict } from "../../../sim/runs/index.js";
 import type { Input } from "../../flags/inputs.js";

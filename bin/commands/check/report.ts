@@ -1,4 +1,9 @@
 import {
+  type CheckFinding,
+  scenarioOfFailure,
+  toldFailures,
+} from "../../../check/programs/index.js";
+import {
   deployRows,
   drillReports,
   entryWarnings,
@@ -17,15 +22,12 @@ import {
   unusedReports,
 } from "../../../check/report/index.js";
 import {
-  type CheckFinding,
-  type CheckRow,
   investigate,
   mainFailureOf,
   type ShrunkFailure,
   type ShrunkScenario,
-  scenarioOfFailure,
-  toldFailures,
 } from "../../../check/search/index.js";
+import type { CheckRow } from "../../../check/subjects/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
 import { isProperty, outageIn, surveyIn } from "../../../sim/runs/index.js";
 import {

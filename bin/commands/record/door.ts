@@ -15,7 +15,12 @@ import type { AddressInfo } from "node:net";
 import { Duplex } from "node:stream";
 import { BroadcastChannel } from "node:worker_threads";
 import { foreignName, foreignOrigin } from "../../../adapters/protocols/web/index.js";
-import { type DoorMessage, DROPPED, type HarEntry, isAsset } from "../../../check/client/index.js";
+import {
+  type DoorMessage,
+  DROPPED,
+  type HarEntry,
+  isAsset,
+} from "../../../check/web/client/index.js";
 
 interface Hooks {
   /** Called after each start of the application, whose databases are then empty. */

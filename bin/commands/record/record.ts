@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { Command } from "commander";
 import { parse, parseDocument } from "yaml";
-import { isRead, proposalsIn, readHar, Visit } from "../../../check/client/index.js";
+import { isRead, proposalsIn, readHar, Visit } from "../../../check/web/client/index.js";
 import { textOfBytes } from "../../../core/text/words/index.js";
 import { counted, printable, shortened } from "../../../core/view/index.js";
 import { type Scenario, withKeptValues } from "../../../sim/scenario/index.js";

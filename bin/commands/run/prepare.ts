@@ -1,5 +1,5 @@
+import { afterFirstRun, withNativeAddons } from "../../../check/programs/index.js";
 import { headerOf } from "../../../check/report/index.js";
-import { afterFirstRun, withNativeAddons } from "../../../check/search/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";

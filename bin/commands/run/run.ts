@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
+import { mayAuditEarly, withAuditAt } from "../../../check/programs/index.js";
 import {
   findingOf,
   judgementOfRun,
@@ -12,7 +13,6 @@ import {
   trialRunLines,
   whyUnjudgedInRun,
 } from "../../../check/report/index.js";
-import { mayAuditEarly, withAuditAt } from "../../../check/search/index.js";
 import {
   type Judgement,
   LogEncoder,

@@ -1,9 +1,9 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished, vi } from "vitest";
+import { type Call, Recorder } from "../../web/client/recording/index.js";
 import type { Server } from "../exchange.js";
 import type { Reply } from "../protocols.js";
-import { type Call, Recorder } from "../recording/index.js";
 import { A } from "./scripted.js";
 
 /** @param line - a method, a URL and perhaps a body */

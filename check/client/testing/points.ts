@@ -1,4 +1,4 @@
-import type { Point } from "../trials/wire.js";
+import type { Point } from "../../web/client/trials/wire.js";
 
 /** A point of the host `web`, named like `reply COMMIT`. Every statement but a SELECT may write. */
 export function pointOf(kind: Point["kind"], text: string, fields: object = {}): Point {

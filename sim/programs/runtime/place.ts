@@ -5,7 +5,13 @@ import { fileURLToPath } from "node:url";
 /** Where the code of this thread is, as seen from this file. The bundle has all of it in `chunks`. */
 const OWN_FOLDERS = (
   /\/place\.[jt]s$/.test(import.meta.url)
-    ? ["..", "../../../check/client/", "../../../check/thread/", "../../../adapters/serve/members/"]
+    ? [
+        "..",
+        "../../../check/client/",
+        "../../../check/web/client/",
+        "../../../check/thread/",
+        "../../../adapters/serve/members/",
+      ]
     : ["."]
 ).map((folder) => fileURLToPath(new URL(folder, import.meta.url)));
 

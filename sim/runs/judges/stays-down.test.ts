@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { scenarioWith } from "../../../check/search/testing/servers.js";
+import { scenarioWith } from "../../../check/programs/testing/servers.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { after, type Fact } from "../testing/facts.js";
 import { NONE_STAYS_DOWN, StaysDown } from "./stays-down.js";

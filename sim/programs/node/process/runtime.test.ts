@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test, vi } from "vitest";
 import { type Cluster, cluster, type Settings } from "../../../../check/cluster/index.js";
-import { runCampaign } from "../../../../check/search/testing/campaign.js";
+import { runCampaign } from "../../../../check/subjects/testing/campaign.js";
 import type { LogRecord } from "../../../../core/kernel/index.js";
 import { createSimulation } from "../../../runs/index.js";
 import { loadScenario, type Scenario } from "../../../scenario/index.js";

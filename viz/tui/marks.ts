@@ -1,14 +1,18 @@
 import type { Timeline } from "../analysis/timeline/index.js";
+import { showDetails, type UiDraft } from "./draft.js";
 import type { Note, UiState } from "./ui-state.js";
 
 /** Marks the selected record, or removes its mark. */
-export function toggleBookmark(ui: UiState): UiState {
-  if (ui.cursor < 0) return { ...ui, message: "no event is selected" };
-  const marked = ui.bookmarks.includes(ui.cursor);
+export function toggleBookmark(ui: UiDraft): void {
   const others = ui.bookmarks.filter((mark) => mark !== ui.cursor);
-  const bookmarks = marked ? others : [...others, ui.cursor].sort((a, b) => a - b);
-  const message = marked ? "bookmark removed" : "bookmarked; d elsewhere shows what changed";
-  return { ...ui, bookmarks, message };
+  if (ui.cursor < 0) ui.message = "no event is selected";
+  else if (others.length < ui.bookmarks.length) {
+    ui.bookmarks = others;
+    ui.message = "bookmark removed";
+  } else {
+    ui.bookmarks = [...others, ui.cursor].sort((a, b) => a - b);
+    ui.message = "bookmarked; d elsewhere shows what changed";
+  }
 }
 
 /** The mark to compare the selected record with: the last one before it, else the first one after it; else -1. */
@@ -18,12 +22,12 @@ export function markToCompare({ bookmarks, cursor }: UiState): number {
 }
 
 /** Shows what changed between a mark and the selected record, or the record again. */
-export function toggleChanges(ui: UiState): UiState {
-  if (ui.about === "changes") return { ...ui, about: "record", detailScroll: 0, message: "" };
-  if (markToCompare(ui) < 0) {
-    return { ...ui, message: "mark another event first: b marks one, d shows what changed since" };
-  }
-  return { ...ui, about: "changes", panel: "details", detailScroll: 0, help: false, message: "" };
+export function toggleChanges(ui: UiDraft): void {
+  if (ui.about === "changes") {
+    ui.about = "record";
+    ui.detailScroll = 0;
+  } else if (markToCompare(ui) >= 0) showDetails(ui, "changes");
+  else ui.message = "mark another event first: b marks one, d shows what changed since";
 }
 
 /** The note that the user edits for the selected record; "" if it has none. */
@@ -33,12 +37,11 @@ export function noteAt(ui: UiState, timeline: Timeline): string {
 }
 
 /** Writes the note of the selected record; an empty text removes it. */
-export function writeNote(ui: UiState, timeline: Timeline, text: string): UiState {
+export function writeNote(ui: UiDraft, timeline: Timeline, text: string): void {
+  if (noteAt(ui, timeline) === text) return;
   const seq = timeline.store.seq(ui.cursor);
-  const before = ui.notes.find((note) => note.seq === seq);
-  if ((before?.text ?? "") === text) return { ...ui, message: "" };
-  const others = ui.notes.filter((note) => note !== before);
+  const others = ui.notes.filter((note) => note.seq !== seq);
   const written: readonly Note[] = text === "" ? [] : [{ seq, text }];
-  const notes = [...others, ...written].sort((a, b) => a.seq - b.seq);
-  return { ...ui, notes, message: text === "" ? "note removed" : "note written" };
+  ui.notes = [...others, ...written].sort((a, b) => a.seq - b.seq);
+  ui.message = text === "" ? "note removed" : "note written";
 }

@@ -9,6 +9,7 @@ import {
   type Timeline,
   timesMeant,
 } from "../analysis/timeline/index.js";
+import type { UiDraft } from "./draft.js";
 import type { Matches } from "./filter.js";
 import type { UiState } from "./ui-state.js";
 
@@ -20,134 +21,127 @@ export function wordFor(direction: 1 | -1): string {
 }
 
 /** Selects a record. Playback continues from there. */
-export function moveTo(ui: UiState, timeline: Timeline, index: number): UiState {
-  const cursor = Math.max(-1, Math.min(timeline.length - 1, index));
-  const clock = cursor < 0 ? 0 : timeline.store.at(cursor);
+export function moveTo(ui: UiDraft, timeline: Timeline, index: number): void {
+  ui.cursor = Math.max(-1, Math.min(timeline.length - 1, index));
+  ui.clock = ui.cursor < 0 ? 0 : timeline.store.at(ui.cursor);
   // The list of messages follows the cursor.
-  const unitScroll = ui.view === "daemons" ? 0 : ui.unitScroll;
-  return { ...ui, cursor, clock, unitScroll, live: false, detailScroll: 0, message: "" };
+  if (ui.view === "daemons") ui.unitScroll = 0;
+  ui.live = false;
+  ui.detailScroll = 0;
 }
 
 /** Selects a record and stops playback, or shows a message if there is no such record. */
-export function jump(ui: UiState, timeline: Timeline, index: number, otherwise: string): UiState {
-  if (index < 0) return { ...ui, message: otherwise };
-  return { ...moveTo(ui, timeline, index), playing: false };
+export function jump(ui: UiDraft, timeline: Timeline, index: number, otherwise: string): void {
+  if (index < 0) ui.message = otherwise;
+  else {
+    moveTo(ui, timeline, index);
+    ui.playing = false;
+  }
 }
 
 /** Moves by a number of records that the filter shows. */
-export function stepShown(ui: UiState, timeline: Timeline, matches: Matches, by: number): UiState {
+export function stepShown(ui: UiDraft, timeline: Timeline, matches: Matches, by: number): void {
   const direction = by > 0 ? 1 : -1;
   let to = ui.cursor;
   for (let left = Math.abs(by); left > 0; left--) {
     const next = matches.beyond(to, direction);
-    if (next < 0 && matches.all) return moveTo(ui, timeline, direction * Infinity);
+    if (next < 0 && matches.all) to = direction * Infinity;
     if (next < 0) break;
     to = next;
   }
-  const none = `no ${wordFor(direction)} event matches the filter; x removes it`;
-  return to === ui.cursor ? { ...ui, message: none } : moveTo(ui, timeline, to);
+  if (to !== ui.cursor) moveTo(ui, timeline, to);
+  else ui.message = `no ${wordFor(direction)} event matches the filter; x removes it`;
 }
 
 /** Selects the next record of the selected host that the filter shows. */
 export function stepOnHost(
-  ui: UiState,
+  ui: UiDraft,
   timeline: Timeline,
   matches: Matches,
   direction: 1 | -1,
-): UiState {
+): void {
   const host = selectedHost(ui, timeline);
   let to = timeline.onHost(ui.cursor, host, direction);
   while (to >= 0 && !matches.test(to)) to = timeline.onHost(to, host, direction);
-  return jump(ui, timeline, to, `no ${wordFor(direction)} event on ${host}`);
+  jump(ui, timeline, to, `no ${wordFor(direction)} event on ${host}`);
 }
 
-export function stepOfKind(ui: UiState, timeline: Timeline, direction: 1 | -1): UiState {
+export function stepOfKind(ui: UiDraft, timeline: Timeline, direction: 1 | -1): void {
   const kind = timeline.store.kind(ui.cursor);
   const to = ui.cursor < 0 ? -1 : timeline.ofKind(ui.cursor, kind, direction);
-  return jump(ui, timeline, to, `no ${wordFor(direction)} ${kind}`);
+  jump(ui, timeline, to, `no ${wordFor(direction)} ${kind}`);
 }
 
-export function toLandmark(
-  ui: UiState,
-  timeline: Timeline,
-  of: Landmark,
-  direction: 1 | -1,
-): UiState {
+export function toLandmark(ui: UiDraft, timeline: Timeline, of: Landmark, direction: 1 | -1): void {
   const none = `no ${wordFor(direction)} ${of === "leader" ? "change of leader" : of}`;
   if (of === "bookmark") {
     const marked = new Set(ui.bookmarks);
     for (const { seq } of ui.notes) marked.add(timeline.store.indexOfSeq(seq));
     const beyond = [...marked].filter((mark) => mark >= 0 && (mark - ui.cursor) * direction > 0);
     const nearest = beyond.sort((a, b) => (a - b) * direction)[0];
-    return jump(ui, timeline, nearest ?? -1, none);
+    jump(ui, timeline, nearest ?? -1, none);
+    return;
   }
   const { marks } = timeline;
   const list: Indexes =
     of === "violation" ? marks.violations : of === "fault" ? marks.faults : marks.leaders;
   const to = direction === 1 ? list.after(ui.cursor) : list.before(ui.cursor);
   const hint = of === "violation" ? "; p shows the next problem" : "";
-  return jump(ui, timeline, to, `${none}${hint}`);
+  jump(ui, timeline, to, `${none}${hint}`);
 }
 
 /** Number of records that are searched for effects. */
 export const EFFECTS_AHEAD_MAX = 20_000;
 
-export function toCause(ui: UiState, timeline: Timeline): UiState {
-  if (ui.cursor < 0) return ui;
-  if (subjectsOf(timeline).has("daemons")) {
-    const history = daemonHistoryOf(timeline);
-    const step = history.causeOf(ui.cursor);
-    if (step >= 0 || history.messages.receivedBy(ui.cursor) !== undefined)
-      return jump(ui, timeline, step, "the step that sent this message is not in this log");
+export function toCause(ui: UiDraft, timeline: Timeline): void {
+  if (ui.cursor < 0) return;
+  const history = subjectsOf(timeline).has("daemons") ? daemonHistoryOf(timeline) : null;
+  const step = history?.causeOf(ui.cursor) ?? -1;
+  if (step >= 0 || history?.messages.receivedBy(ui.cursor) !== undefined) {
+    jump(ui, timeline, step, "the step that sent this message is not in this log");
+  } else if (timeline.store.cause(ui.cursor) === null) {
+    ui.message = "this event has no cause in the log: it came from outside";
+  } else {
+    const record = timeline.causes.of(ui.cursor).causes.find((cause) => cause.index >= 0);
+    jump(ui, timeline, record?.index ?? -1, "no record of this log led to this event");
   }
-  if (timeline.store.cause(ui.cursor) === null) {
-    return { ...ui, message: "this event has no cause in the log: it came from outside" };
-  }
-  const { causes } = timeline.causes.of(ui.cursor);
-  const record = causes.find((cause) => cause.index >= 0);
-  return jump(ui, timeline, record?.index ?? -1, "no record of this log led to this event");
 }
 
 /** Selects the first record that the selected one caused. */
-export function toEffect(ui: UiState, timeline: Timeline): UiState {
+export function toEffect(ui: UiDraft, timeline: Timeline): void {
   const { store } = timeline;
-  if (ui.cursor < 0) return ui;
+  if (ui.cursor < 0) return;
   if (store.kind(ui.cursor) === "host.daemon-stepped") {
     const step = daemonHistoryOf(timeline).effectOf(ui.cursor);
-    return jump(ui, timeline, step, "this step led to no other step of the log");
+    jump(ui, timeline, step, "this step led to no other step of the log");
+    return;
   }
   const seq = store.seq(ui.cursor);
   const end = Math.min(store.length, ui.cursor + EFFECTS_AHEAD_MAX);
   let to = ui.cursor + 1;
   while (to < end && store.cause(to) !== seq) to++;
-  return jump(ui, timeline, to < end ? to : -1, "this event caused no record of the log");
+  jump(ui, timeline, to < end ? to : -1, "this event caused no record of the log");
 }
 
 /**
  * Goes to `#seq`, `@time`, a time without `@`, or `50%`. If the log doesn't store the `seq`, it selects the
  * record before. A time of day without `@` is one of the clock that the screen shows, on the nearest day.
  */
-export function goTo(ui: UiState, timeline: Timeline, text: string): UiState {
+export function goTo(ui: UiDraft, timeline: Timeline, text: string): void {
   const seq = /^#(\d+)$/.exec(text)?.[1];
+  const at = seq === undefined ? timeOf(text, timeline, ui.clock) : null;
   if (seq !== undefined) {
-    const moved = moveTo(ui, timeline, timeline.store.indexUpToSeq(Number(seq)));
-    const exact = timeline.store.seq(moved.cursor) === Number(seq);
-    return {
-      ...moved,
-      playing: false,
-      message: exact ? "" : `#${seq} is not in the log; moved to the record before it`,
-    };
-  }
-  const at = timeOf(text, timeline, ui.clock);
-  if (at === null) {
-    return { ...ui, message: `invalid position: ${text} (try @12.5s, @1:02:03, #1234 or 50%)` };
-  }
-  const moved = moveTo(ui, timeline, timeline.seekTime(at));
-  const clock = Math.max(moved.clock, Math.min(at, timeline.duration));
-  const beyond = at > timeline.duration;
-  const end = `the log ends ${formatDuration(at - timeline.duration)} earlier`;
-  const message = beyond ? end : `at ${clockOf(timeline.header).format(clock)}`;
-  return { ...moved, clock, playing: false, message };
+    moveTo(ui, timeline, timeline.store.indexUpToSeq(Number(seq)));
+    ui.playing = false;
+    if (timeline.store.seq(ui.cursor) !== Number(seq))
+      ui.message = `#${seq} is not in the log; moved to the record before it`;
+  } else if (at !== null) {
+    moveTo(ui, timeline, timeline.seekTime(at));
+    ui.playing = false;
+    ui.clock = Math.max(ui.clock, Math.min(at, timeline.duration));
+    const end = `the log ends ${formatDuration(at - timeline.duration)} earlier`;
+    ui.message = at > timeline.duration ? end : `at ${clockOf(timeline.header).format(ui.clock)}`;
+  } else ui.message = `invalid position: ${text} (try @12.5s, @1:02:03, #1234 or 50%)`;
 }
 
 function timeOf(text: string, timeline: Timeline, now: Micros): Micros | null {

@@ -2,6 +2,7 @@ import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
 import { counted } from "../../core/view/index.js";
 import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
+import { changeUi } from "./draft.js";
 import { Findings } from "./findings.js";
 import { follow } from "./follow.js";
 import type { LogFiles } from "./log-files.js";
@@ -111,9 +112,12 @@ function afterSearch(ui: UiState, timeline: Timeline, stdout: NodeJS.WriteStream
     `Looking for problems in ${counted(timeline.length, "record")}. Ctrl+C ends the replay.\n`,
   );
   Findings.of(timeline).search();
-  const chosen = chooseWorst(ui, timeline, false);
+  const chosen = changeUi(ui, (draft) => {
+    chooseWorst(draft, timeline, false);
+    draft.panel = usualPanel(draft);
+  });
   Findings.of(timeline).renewLanes(chosen.problem);
-  return { ...chosen, panel: usualPanel(chosen) };
+  return chosen;
 }
 
 async function loadScreen(): Promise<typeof showLines> {

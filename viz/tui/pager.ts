@@ -1,11 +1,12 @@
 import { counted } from "../../core/view/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
+import { makeRoom, type PagerDraft, type UiDraft, unproxied } from "./draft.js";
 import { type Filter, Matches, parseFilter, quoted } from "./filter.js";
 import type { Excerpt, FilePlace, Hits, Merged } from "./log-files.js";
-import { inOwnFile, readingOn, toTrouble, withMerged } from "./merged.js";
+import { inOwnFile, readsOn, showMerged, toTrouble } from "./merged.js";
 import { jump } from "./moves.js";
 import { placeOf } from "./sources.js";
-import type { Pager, UiState } from "./ui-state.js";
+import type { Pager } from "./ui-state.js";
 
 /** A key in an open file, or a reply of the files. */
 export type PagerAction =
@@ -18,21 +19,23 @@ export type PagerAction =
   | { readonly kind: "read-failed" | "search-failed"; readonly problem: string };
 
 /** Opens the file of the selected record at its line. */
-export function openFile(ui: UiState, timeline: Timeline): UiState {
+export function openFile(ui: UiDraft, timeline: Timeline): void {
   // The beginning and the end of the log have no line of their own.
   const place = placeOf(timeline.store, Math.max(0, Math.min(ui.cursor, timeline.length - 2)));
-  if (place === null) return { ...ui, message: "this event was not read from a real log" };
-  if (ui.filesProblem !== null) return { ...ui, message: ui.filesProblem };
-  const line = Math.max(1, place.line);
-  const pager = { file: place.file, line, column: 0, excerpt: null, search: null };
-  return { ...ui, pager, playing: false, help: false, message: "" };
+  if (place === null) ui.message = "this event was not read from a real log";
+  else if (ui.filesProblem !== null) ui.message = ui.filesProblem;
+  else {
+    const line = Math.max(1, place.line);
+    ui.pager = { file: place.file, line, column: 0, excerpt: null, search: null };
+    makeRoom(ui);
+  }
 }
 
 /** Begins a search in all files. An empty text ends the search. */
-export function searchFor(ui: UiState, text: string): UiState {
-  if (ui.pager === null || inOwnFile(ui.pager).around !== undefined) return ui;
-  const search = text === "" ? null : { text, pattern: patternOf(text), hits: null };
-  return { ...ui, pager: { ...inOwnFile(ui.pager), search }, message: "" };
+export function searchFor(ui: UiDraft, text: string): void {
+  if (ui.pager === null || inOwnFile(ui.pager).around !== undefined) return;
+  ui.pager = inOwnFile(ui.pager);
+  ui.pager.search = text === "" ? null : { text, pattern: patternOf(text), hits: null };
 }
 
 /** Also matches the text as it is, because people paste things like `sshd[812]`. */
@@ -45,16 +48,20 @@ function patternOf(text: string): RegExp {
 }
 
 /** Sets the filter, or searches the files for words that no record has: an empty list would suggest that the logs lack them. */
-export function filterOrSearch(ui: UiState, timeline: Timeline, text: string): UiState {
+export function filterOrSearch(ui: UiDraft, timeline: Timeline, text: string): void {
   const parsed = parseFilter(text);
-  const closed = { ...ui, prompt: null };
-  const isWords = text !== "" && !/(?:^|\s)(?:!|host:|kind:)/.test(text);
-  if (ui.filesProblem !== null || !isWords)
-    return parsed.ok ? { ...closed, filter: text, message: "" } : { ...ui, message: parsed.error };
-  if (!parsed.ok || matchesNothing(parsed.filter, timeline))
-    return searchFor(openFile(closed, timeline), text);
-  const message = "only events are filtered; enter and then / searches all lines";
-  return { ...closed, filter: text, message };
+  const maySearch =
+    ui.filesProblem === null && text !== "" && !/(?:^|\s)(?:!|host:|kind:)/.test(text);
+  if (maySearch && (!parsed.ok || matchesNothing(parsed.filter, timeline))) {
+    openFile(ui, timeline);
+    searchFor(ui, text);
+  } else if (parsed.ok) {
+    ui.filter = text;
+    if (maySearch) ui.message = "only events are filtered; enter and then / searches all lines";
+  } else {
+    ui.prompt = { kind: "filter", text };
+    ui.message = parsed.error;
+  }
 }
 
 function matchesNothing(filter: Filter, { store }: Timeline): boolean {
@@ -64,68 +71,74 @@ function matchesNothing(filter: Filter, { store }: Timeline): boolean {
 }
 
 /** Goes to the line whose number was typed. */
-export function goToLine(ui: UiState, text: string): UiState {
-  if (ui.pager === null || !/^\d+$/.test(text))
-    return { ...ui, message: `invalid line: ${text} (try 1234)` };
-  return { ...ui, pager: atLine(ui.pager, Number(text)), message: "" };
+export function goToLine(ui: UiDraft, text: string): void {
+  if (ui.pager !== null && /^\d+$/.test(text)) selectLine(ui.pager, Number(text));
+  else ui.message = `invalid line: ${text} (try 1234)`;
 }
 
-/** Returns the next state of the open file. Pure: `serveFiles` reads what the state lacks. */
-export function reducePager(ui: UiState, action: PagerAction, timeline: Timeline): UiState {
+/** Changes the pager. It reads no file: `serveFiles` reads what the state lacks. */
+export function reducePager(ui: UiDraft, action: PagerAction, timeline: Timeline): void {
   const { pager } = ui;
-  if (pager === null) return ui;
+  if (pager === null) return;
   switch (action.kind) {
     case "scroll":
-      return (
-        readingOn(ui, pager, action.by) ?? {
-          ...ui,
-          pager: atLine(pager, pager.line + action.by),
-          message: "",
-        }
-      );
+      if (!readsOn(ui, pager, action.by)) selectLine(pager, pager.line + action.by);
+      break;
     case "trouble":
-      return toTrouble(ui, pager, action.direction, timeline);
+      toTrouble(ui, pager, action.direction, timeline);
+      break;
     case "pan":
-      return { ...ui, pager: { ...pager, column: Math.max(0, pager.column + action.by) } };
+      pager.column = Math.max(0, pager.column + action.by);
+      break;
     case "hit":
-      return toHit(ui, pager, pager.line, action.direction);
     case "hit-file":
-      return toHit(ui, pager, action.direction * Infinity, action.direction);
+      toHit(
+        ui,
+        pager,
+        action.kind === "hit" ? pager.line : action.direction * Infinity,
+        action.direction,
+      );
+      break;
     case "to-record":
-      return pager.around === undefined
-        ? toRecord(ui, pager, timeline)
-        : { ...ui, pager: inOwnFile(pager), message: "" };
+      if (pager.around === undefined) toRecord(ui, pager, timeline);
+      else ui.pager = inOwnFile(pager);
+      break;
     case "merged":
-      return withMerged(ui, pager, action.merged, timeline);
-    case "read": {
-      const { excerpt } = action;
-      const message = excerpt.warning || ui.message;
-      return { ...ui, pager: atLine({ ...pager, excerpt }, pager.line), message };
-    }
-    case "found": {
-      const search = pager.search && { ...pager.search, hits: action.hits };
-      return toHit(ui, { ...pager, search }, pager.line - 1, 1);
-    }
+      showMerged(ui, pager, action.merged, timeline);
+      break;
+    case "read":
+      pager.excerpt = action.excerpt;
+      selectLine(pager, pager.line);
+      ui.message = action.excerpt.warning || ui.message;
+      break;
+    case "found":
+      pager.search &&= { ...pager.search, hits: action.hits };
+      toHit(ui, pager, pager.line - 1, 1);
+      break;
     case "read-failed":
-      return { ...ui, pager: null, prompt: null, message: action.problem };
+      ui.pager = null;
+      ui.prompt = null;
+      ui.message = action.problem;
+      break;
     case "search-failed":
-      return { ...searchFor(ui, ""), message: action.problem };
+      searchFor(ui, "");
+      ui.message = action.problem;
   }
 }
 
-function atLine(pager: Pager, line: number): Pager {
+function selectLine(pager: PagerDraft, line: number): void {
   const { excerpt } = pager;
   const last = excerpt?.reachesEnd
     ? excerpt.first + excerpt.lines.length - 1
     : Number.MAX_SAFE_INTEGER;
-  return { ...pager, line: Math.max(1, Math.min(last, line)) };
+  pager.line = Math.max(1, Math.min(last, line));
 }
 
 /** Selects the first match beyond a line, in this file or the following ones, and starts over after the last. */
-function toHit(ui: UiState, pager: Pager, from: number, direction: 1 | -1): UiState {
-  if (pager.search === null) return { ...ui, message: "/ searches all files" };
-  const { hits } = pager.search;
-  if (hits === null) return ui;
+function toHit(ui: UiDraft, pager: PagerDraft, from: number, direction: 1 | -1): void {
+  if (pager.search === null) ui.message = "/ searches all files";
+  const hits = unproxied(pager.search)?.hits;
+  if (hits == null) return;
   const files = [...hits.byFile];
   const here = files.findIndex(([file]) => file === pager.file);
   const skipped =
@@ -135,11 +148,13 @@ function toHit(ui: UiState, pager: Pager, from: number, direction: 1 | -1): UiSt
     const beyond = step === 0 ? all.filter((line) => (line - from) * direction > 0) : all;
     const line = beyond.at(direction === 1 ? 0 : -1);
     if (line === undefined) continue;
-    const excerpt = file === pager.file ? pager.excerpt : null;
-    const message = matchText(hits, { file, line }) + skipped;
-    return { ...ui, pager: { ...pager, file, line, excerpt }, message };
+    if (file !== pager.file) pager.excerpt = null;
+    pager.file = file;
+    pager.line = line;
+    ui.message = matchText(hits, pager) + skipped;
+    return;
   }
-  return { ...ui, pager, message: `no line matches in ${counted(files.length, "file")}${skipped}` };
+  ui.message = `no line matches in ${counted(files.length, "file")}${skipped}`;
 }
 
 function matchText({ byFile }: Hits, place: FilePlace): string {
@@ -153,18 +168,20 @@ function matchText({ byFile }: Hits, place: FilePlace): string {
 }
 
 /** Closes the file, and selects the record whose line is nearest. */
-function toRecord(ui: UiState, pager: Pager, timeline: Timeline): UiState {
+function toRecord(ui: UiDraft, { file, line }: Pager, timeline: Timeline): void {
   const distanceOf = (index: number): number => {
     const place = placeOf(timeline.store, index);
-    return place?.file === pager.file ? Math.abs(place.line - pager.line) : Infinity;
+    return place?.file === file ? Math.abs(place.line - line) : Infinity;
   };
   let nearest = { index: ui.cursor, distance: distanceOf(ui.cursor) };
   for (let index = 0; index < timeline.length && nearest.distance > 0; index++) {
     const distance = distanceOf(index);
     if (distance < nearest.distance) nearest = { index, distance };
   }
-  if (nearest.distance === Infinity)
-    return { ...ui, message: "no event was read from this file; esc goes back" };
-  const patterns = { ...ui.patterns, isOpen: false };
-  return jump({ ...ui, pager: null, patterns }, timeline, nearest.index, "");
+  if (nearest.distance === Infinity) ui.message = "no event was read from this file; esc goes back";
+  else {
+    ui.pager = null;
+    ui.patterns.isOpen = false;
+    jump(ui, timeline, nearest.index, "");
+  }
 }

@@ -3,9 +3,10 @@ import { sum } from "d3";
 import { counted } from "../../core/view/index.js";
 import { sourceOf } from "../analysis/incident/index.js";
 import { facts, type Timeline } from "../analysis/timeline/index.js";
+import { makeRoom, type UiDraft, unproxied } from "./draft.js";
 import type { FilePlace, Pattern, Patterns } from "./log-files.js";
-import { openMerged, whyNoFiles } from "./merged.js";
-import type { PatternList, PatternRow, UiState } from "./ui-state.js";
+import { canReadFiles, openMerged } from "./merged.js";
+import type { PatternRow } from "./ui-state.js";
 
 /** A key in the list, or a reply of the files. */
 export type PatternAction =
@@ -18,48 +19,48 @@ export type PatternAction =
 export const changedPlaces = (timeline: Timeline): FilePlace[] =>
   [...facts(timeline, ["log.changed"])].flatMap((fact) => sourceOf(fact) ?? []);
 
-/** Returns the next state of the list. Pure: `serveFiles` counts the lines. */
-export function reducePatterns(ui: UiState, action: PatternAction, timeline: Timeline): UiState {
-  const { isOpen, row, hidden } = ui.patterns;
-  const rows = ui.patterns.rows ?? [];
-  const selected = rows[row];
-  const changed = (change: Partial<PatternList>, message: string = ""): UiState => ({
-    ...ui,
-    patterns: { ...ui.patterns, ...change },
-    message,
-  });
+/** Changes the list. It reads no file: `serveFiles` counts the lines. */
+export function reducePatterns(ui: UiDraft, action: PatternAction, timeline: Timeline): void {
+  const list = ui.patterns;
+  const rows = unproxied(list.rows) ?? [];
+  const selected = rows[list.row];
   switch (action.kind) {
-    case "toggle": {
-      const problem = whyNoFiles(ui, timeline);
-      if (problem !== null) return { ...ui, message: problem };
-      const opens = !isOpen || ui.pager !== null;
-      return { ...changed({ isOpen: opens }), pager: null, playing: false, help: false };
-    }
+    case "toggle":
+      if (!canReadFiles(ui, timeline)) break;
+      list.isOpen = !list.isOpen || ui.pager !== null;
+      ui.pager = null;
+      makeRoom(ui);
+      break;
     case "scroll":
-      return changed({ row: Math.max(0, Math.min(rows.length - 1, row + action.by)) });
-    case "section": {
-      const next = rows.findIndex(({ section }, i) => i > row && section !== selected?.section);
-      return changed({ row: Math.max(0, next) });
-    }
+      list.row = Math.max(0, Math.min(rows.length - 1, list.row + action.by));
+      break;
+    case "section":
+      list.row = Math.max(
+        0,
+        rows.findIndex(({ section }, i) => i > list.row && section !== selected?.section),
+      );
+      break;
     case "lines":
-      return selected ? openMerged(ui, timeline, { only: selected.key }) : ui;
+      if (selected) openMerged(ui, timeline, { only: selected.key });
+      break;
     case "hide": {
-      if (selected === undefined) return ui;
-      const others = hidden.filter((key) => key !== selected.key);
-      return others.length < hidden.length
-        ? changed({ hidden: others })
-        : changed(
-            { hidden: [...hidden, selected.key] },
-            "m now leaves these lines out; x undoes that",
-          );
+      if (selected === undefined) break;
+      const others = list.hidden.filter((key) => key !== selected.key);
+      const hides = others.length === list.hidden.length;
+      list.hidden = hides ? [...others, selected.key] : others;
+      if (hides) ui.message = "m now leaves these lines out; x undoes that";
+      break;
     }
     case "counted": {
       const { uncounted } = action.patterns;
-      const note = `left out ${counted(uncounted, "line")} without a time, or of too many kinds`;
-      return changed({ rows: rowsOf(action.patterns) }, uncounted > 0 ? note : "");
+      list.rows = rowsOf(action.patterns);
+      if (uncounted > 0)
+        ui.message = `left out ${counted(uncounted, "line")} without a time, or of too many kinds`;
+      break;
     }
     case "failed":
-      return changed({ isOpen: false }, action.problem);
+      list.isOpen = false;
+      ui.message = action.problem;
   }
 }
 

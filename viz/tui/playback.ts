@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
+import type { UiDraft } from "./draft.js";
 import { moveTo } from "./moves.js";
-import type { UiState } from "./ui-state.js";
 
 /** Playback speed in thousandths, so that ¼ is an integer. */
 export const SPEED_MIN = 250;
@@ -9,21 +9,24 @@ export const SPEED_MAX = 1_024_000;
 /** With idle skip, pauses that would take longer than this in real time are skipped. */
 const IDLE_SKIP_AFTER: Micros = 500_000;
 
-export function togglePlay(ui: UiState, timeline: Timeline): UiState {
-  if (ui.live) return { ...ui, live: false, message: "stopped following; end continues" };
-  if (ui.playing) return { ...ui, playing: false, message: "" };
-  const atEnd = ui.cursor >= timeline.length - 1;
-  return { ...(atEnd ? moveTo(ui, timeline, -1) : ui), playing: timeline.length > 0, message: "" };
+export function togglePlay(ui: UiDraft, timeline: Timeline): void {
+  if (ui.live) {
+    ui.live = false;
+    ui.message = "stopped following; end continues";
+    return;
+  }
+  if (!ui.playing && ui.cursor >= timeline.length - 1) moveTo(ui, timeline, -1);
+  ui.playing = !ui.playing && timeline.length > 0;
 }
 
-export function changeSpeed(ui: UiState, faster: boolean): UiState {
+export function changeSpeed(ui: UiDraft, faster: boolean): void {
   const speed = faster ? ui.speed * 2 : ui.speed / 2;
-  return { ...ui, speed: Math.min(SPEED_MAX, Math.max(SPEED_MIN, speed)), message: "" };
+  ui.speed = Math.min(SPEED_MAX, Math.max(SPEED_MIN, speed));
 }
 
 /** Lets real time pass during playback. */
-export function tick(ui: UiState, elapsed: Micros, timeline: Timeline): UiState {
-  if (!ui.playing) return ui;
+export function tick(ui: UiDraft, elapsed: Micros, timeline: Timeline): void {
+  if (!ui.playing) return;
   const next = timeline.store.at(Math.min(ui.cursor + 1, timeline.length - 1));
   const step = Math.floor((elapsed * ui.speed) / 1000);
   let clock = ui.clock + step;
@@ -31,9 +34,13 @@ export function tick(ui: UiState, elapsed: Micros, timeline: Timeline): UiState 
     clock = Math.max(clock, next);
   }
   if (clock >= timeline.duration) {
-    return { ...moveTo(ui, timeline, timeline.length - 1), playing: false, message: "the end" };
+    moveTo(ui, timeline, timeline.length - 1);
+    ui.playing = false;
+    ui.message = "the end";
+    return;
   }
   const cursor = Math.max(ui.cursor, timeline.seekTime(clock));
-  if (cursor === ui.cursor) return { ...ui, clock };
-  return { ...ui, cursor, clock, detailScroll: 0 };
+  if (cursor !== ui.cursor) ui.detailScroll = 0;
+  ui.cursor = cursor;
+  ui.clock = clock;
 }

@@ -32,10 +32,10 @@ export class Player {
 
   dispatch(action: Action): void {
     const next = reduceUi(this.#ui, action, this.timeline, this.#matches);
-    if (next === this.#ui) return;
     if (next.filter !== this.#ui.filter) this.#matches = matchesOf(next.filter, this.timeline);
     this.#ui = next;
     this.#dropSlowFilter();
+    // The state may be the same, although the log has grown.
     this.#changes.next();
   }
 

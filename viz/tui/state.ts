@@ -1,5 +1,4 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import {
   clientOf,
@@ -7,12 +6,12 @@ import {
   ServiceHistory,
   subjectsOf,
 } from "../analysis/timeline/index.js";
+import { changeUi, leave, showDetails, type UiDraft } from "./draft.js";
 import { type Matches, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import { openMerged } from "./merged.js";
 import {
   goTo,
-  jump,
   type Landmark,
   moveTo,
   selectedHost,
@@ -90,222 +89,210 @@ export function reduceUi(
   timeline: Timeline,
   matches: Matches,
 ): UiState {
-  switch (action.kind) {
-    case "tick":
-      return tick(ui, action.elapsed, timeline);
-    case "toggle-play":
-      return togglePlay(ui, timeline);
-    case "step":
-      return stepShown(ui, timeline, matches, action.by);
-    case "step-host":
-      return stepOnHost(ui, timeline, matches, action.direction);
-    case "step-kind":
-      return stepOfKind(ui, timeline, action.direction);
-    case "landmark":
-      return toLandmark(ui, timeline, action.of, action.direction);
-    case "follow-cause":
-      return toCause(ui, timeline);
-    case "follow-effect":
-      return toEffect(ui, timeline);
-    case "worst-problem":
-      return chooseWorst(ui, timeline, action.stay);
-    case "problem":
-      return nextProblem(ui, timeline, action.direction);
-    case "edge":
-      return action.end
-        ? { ...moveTo(ui, timeline, timeline.length - 1), live: ui.grows }
-        : moveTo(ui, timeline, -1);
-    case "move":
-      return move(ui, timeline, matches, action.by);
-    case "speed":
-      return changeSpeed(ui, action.faster);
-    case "toggle-idle-skip":
-      return { ...ui, idleSkip: !ui.idleSkip, message: `idle skip ${ui.idleSkip ? "off" : "on"}` };
-    case "toggle-help":
-      return { ...ui, help: !ui.help, helpScroll: 0, message: "" };
-    case "bookmark":
-      return toggleBookmark(ui);
-    case "toggle-why":
-      return toggleWhy(ui, timeline);
-    case "toggle-changes":
-      return toggleChanges(ui);
-    case "toggle-details": {
-      const isOpen = ui.panel === "details" && ui.about === "record";
-      const panel = isOpen ? "events" : "details";
-      return { ...ui, panel, about: "record", detailScroll: 0, help: false, message: "" };
-    }
-    case "toggle-whole":
-      if (ui.view !== "overview")
-        return chooseView({ ...ui, showsWhole: true }, timeline, "overview");
-      return { ...ui, showsWhole: !ui.showsWhole, message: "" };
-    case "shell":
-      if (!ui.hasShell)
-        return { ...ui, message: "only the run of real programs has hosts with a shell" };
-      return { ...ui, leavesFor: "shell", done: true, playing: false };
-    case "view":
-      return chooseView(ui, timeline, action.view);
-    case "panel": {
-      const panels = ui.view === "overview" ? PANELS.filter((each) => each !== "units") : PANELS;
-      const place = panels.indexOf(ui.panel) + action.by + panels.length;
-      return { ...ui, panel: panels[place % panels.length] ?? "events", message: "" };
-    }
-    case "filter-host": {
-      const host = selectedHost(ui, timeline);
-      return toggleTerm(ui, `host:^${quoted(host)}$`);
-    }
-    case "filter-kind":
-      if (ui.cursor < 0) return ui;
-      return toggleTerm(ui, `kind:^${quoted(timeline.store.kind(ui.cursor))}$`);
-    case "clear-filter":
-      return { ...ui, filter: "", message: "" };
-    case "prompt":
-      return openPrompt(ui, timeline, action.of);
-    case "type":
-      if (ui.prompt === null) return ui;
-      return { ...ui, prompt: { ...ui.prompt, text: ui.prompt.text + action.text }, message: "" };
-    case "erase":
-      if (ui.prompt === null) return ui;
-      return {
-        ...ui,
-        prompt: { ...ui.prompt, text: [...ui.prompt.text].slice(0, -1).join("") },
-        message: "",
-      };
-    case "submit":
-      return submit(ui, timeline);
-    case "open-file":
-      return openFile(ui, timeline);
-    case "merge-files":
-      return openMerged(ui, timeline);
-    case "pager":
-      return reducePager(ui, action.action, timeline);
-    case "patterns":
-      return reducePatterns(ui, action.action, timeline);
-    case "trace":
-      return reduceTrace(ui, action.action, timeline);
-    case "go":
-      return goTo(ui, timeline, action.to);
-    case "notes":
-      return { ...ui, notes: action.notes, message: action.problem || ui.message };
-    case "grown":
-      return grow(renewProblem(ui, timeline), timeline, action.isOver);
-    case "cancel":
-      return cancel(ui);
-    case "quit":
-      return { ...ui, done: true, playing: false };
-    default:
-      return unreachable(action);
-  }
+  const change = CHANGES[action.kind] as Change<Action>;
+  return changeUi(ui, (draft) => {
+    if (!KEEP_MESSAGE.includes(action.kind === "pager" ? action.action.kind : action.kind))
+      draft.message = "";
+    change(draft, action, timeline, matches);
+  });
 }
 
-function chooseView(ui: UiState, timeline: Timeline, view: View): UiState {
-  if (view === "raft" && !subjectsOf(timeline).has("etcd"))
-    return { ...ui, message: "this log has no etcd" };
-  if (view === "daemons" && !subjectsOf(timeline).has("daemons"))
-    return { ...ui, message: "this log has no steps of your own daemons" };
-  if (
-    view === "updates" &&
-    clientOf(timeline.header) !== null &&
-    !subjectsOf(timeline).has("updates")
-  )
-    return { ...ui, message: "this log has no updates" };
-  const chosen = { ...ui, view, unitScroll: 0, help: false, message: "" };
-  const isOtherLayout = (view === "overview") !== (ui.view === "overview");
-  return isOtherLayout && ui.about === "record" ? { ...chosen, panel: usualPanel(chosen) } : chosen;
+/** These come without a key, so the result of the last key stays on the screen. */
+const KEEP_MESSAGE: readonly (Action | PagerAction)["kind"][] = [
+  "tick",
+  "notes",
+  "grown",
+  "worst-problem",
+  "read",
+  "merged",
+];
+
+type Change<Of> = (ui: UiDraft, action: Of, timeline: Timeline, matches: Matches) => void;
+
+const CHANGES: { readonly [Kind in Action["kind"]]: Change<Action & { kind: Kind }> } = {
+  tick: (ui, { elapsed }, timeline) => tick(ui, elapsed, timeline),
+  "toggle-play": (ui, _, timeline) => togglePlay(ui, timeline),
+  step: (ui, { by }, timeline, matches) => stepShown(ui, timeline, matches, by),
+  "step-host": (ui, { direction }, timeline, matches) =>
+    stepOnHost(ui, timeline, matches, direction),
+  "step-kind": (ui, { direction }, timeline) => stepOfKind(ui, timeline, direction),
+  landmark: (ui, { of, direction }, timeline) => toLandmark(ui, timeline, of, direction),
+  "follow-cause": (ui, _, timeline) => toCause(ui, timeline),
+  "follow-effect": (ui, _, timeline) => toEffect(ui, timeline),
+  "worst-problem": (ui, { stay }, timeline) => chooseWorst(ui, timeline, stay),
+  problem: (ui, { direction }, timeline) => nextProblem(ui, timeline, direction),
+  edge(ui, { end }, timeline) {
+    moveTo(ui, timeline, end ? timeline.length - 1 : -1);
+    ui.live = end && ui.grows;
+  },
+  move: (ui, { by }, timeline, matches) => move(ui, timeline, matches, by),
+  speed: (ui, { faster }) => changeSpeed(ui, faster),
+  "toggle-idle-skip"(ui) {
+    ui.idleSkip = !ui.idleSkip;
+    ui.message = `idle skip ${ui.idleSkip ? "on" : "off"}`;
+  },
+  "toggle-help"(ui) {
+    ui.help = !ui.help;
+    ui.helpScroll = 0;
+  },
+  bookmark: toggleBookmark,
+  "toggle-why": (ui, _, timeline) => toggleWhy(ui, timeline),
+  "toggle-changes": toggleChanges,
+  "toggle-details"(ui) {
+    const wasOpen = ui.panel === "details" && ui.about === "record";
+    showDetails(ui, "record");
+    if (wasOpen) ui.panel = "events";
+  },
+  "toggle-whole"(ui, _, timeline) {
+    ui.showsWhole = ui.view !== "overview" || !ui.showsWhole;
+    if (ui.view !== "overview") chooseView(ui, timeline, "overview");
+  },
+  shell(ui) {
+    if (ui.hasShell) leave(ui, "shell");
+    else ui.message = "only the run of real programs has hosts with a shell";
+  },
+  view: (ui, { view }, timeline) => chooseView(ui, timeline, view),
+  panel(ui, { by }) {
+    const panels = ui.view === "overview" ? PANELS.filter((each) => each !== "units") : PANELS;
+    ui.panel = panels[(panels.indexOf(ui.panel) + by + panels.length) % panels.length] ?? "events";
+  },
+  "filter-host": (ui, _, timeline) =>
+    toggleTerm(ui, `host:^${quoted(selectedHost(ui, timeline))}$`),
+  "filter-kind"(ui, _, { store }) {
+    if (ui.cursor >= 0) toggleTerm(ui, `kind:^${quoted(store.kind(ui.cursor))}$`);
+  },
+  "clear-filter"(ui) {
+    ui.filter = "";
+  },
+  prompt: (ui, { of }, timeline) => openPrompt(ui, timeline, of),
+  type({ prompt }, { text }) {
+    if (prompt !== null) prompt.text += text;
+  },
+  erase({ prompt }) {
+    if (prompt !== null) prompt.text = [...prompt.text].slice(0, -1).join("");
+  },
+  submit: (ui, _, timeline) => submit(ui, timeline),
+  "open-file": (ui, _, timeline) => openFile(ui, timeline),
+  "merge-files": (ui, _, timeline) => openMerged(ui, timeline),
+  pager: (ui, { action }, timeline) => reducePager(ui, action, timeline),
+  patterns: (ui, { action }, timeline) => reducePatterns(ui, action, timeline),
+  trace: (ui, { action }, timeline) => reduceTrace(ui, action, timeline),
+  go: (ui, { to }, timeline) => goTo(ui, timeline, to),
+  notes(ui, { notes, problem }) {
+    ui.notes = notes;
+    ui.message = problem || ui.message;
+  },
+  grown: (ui, { isOver }, timeline) => grow(ui, timeline, isOver),
+  cancel,
+  quit: (ui) => leave(ui, null),
+};
+
+function chooseView(ui: UiDraft, timeline: Timeline, view: View): void {
+  const lacks = (subject: "etcd" | "daemons" | "updates"): boolean =>
+    !subjectsOf(timeline).has(subject);
+  if (view === "raft" && lacks("etcd")) ui.message = "this log has no etcd";
+  else if (view === "daemons" && lacks("daemons"))
+    ui.message = "this log has no steps of your own daemons";
+  else if (view === "updates" && clientOf(timeline.header) !== null && lacks("updates"))
+    ui.message = "this log has no updates";
+  else {
+    const isOtherLayout = (view === "overview") !== (ui.view === "overview");
+    ui.view = view;
+    ui.unitScroll = 0;
+    ui.help = false;
+    if (isOtherLayout && ui.about === "record") ui.panel = usualPanel(ui);
+  }
 }
 
 /** Stays at the end of a growing log, if that is selected. */
-function grow(ui: UiState, timeline: Timeline, isOver: boolean): UiState {
-  const { message, live } = ui;
-  const moved = live ? { ...moveTo(ui, timeline, timeline.length - 1), message } : ui;
-  if (isOver) return { ...moved, grows: false, live: false, message: "the log is complete" };
-  return { ...moved, grows: true, live };
+function grow(ui: UiDraft, timeline: Timeline, isOver: boolean): void {
+  const { live } = ui;
+  renewProblem(ui, timeline);
+  if (live) moveTo(ui, timeline, timeline.length - 1);
+  ui.grows = !isOver;
+  ui.live = live && !isOver;
+  if (isOver) ui.message = "the log is complete";
 }
 
 /** Closes what is open: the input, else the help, else the file, else what replaces the details. */
-function cancel(ui: UiState): UiState {
-  if (ui.prompt !== null) return { ...ui, prompt: null, message: "" };
-  if (ui.help) return { ...ui, help: false, message: "" };
-  if (ui.pager !== null) return { ...ui, pager: null, message: "" };
-  if (ui.patterns.isOpen)
-    return { ...ui, patterns: { ...ui.patterns, isOpen: false }, message: "" };
-  if (ui.trace?.isOpen) return { ...ui, trace: { ...ui.trace, isOpen: false }, message: "" };
-  const keepsFocus = ui.about === "record" && ui.view !== "daemons" && ui.view !== "overview";
-  const panel = keepsFocus ? ui.panel : usualPanel(ui);
-  return { ...ui, about: "record", panel, message: "" };
-}
-
-/** Moves up or down in the focused panel. */
-function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): UiState {
-  if (ui.help) return { ...ui, helpScroll: Math.max(0, ui.helpScroll + by) };
-  switch (ui.panel) {
-    case "hosts": {
-      const last = (ServiceHistory.of(timeline)?.ids ?? timeline.latest.hosts).length - 1;
-      return { ...ui, host: Math.max(0, Math.min(last, ui.host + by)), message: "" };
-    }
-    case "units": {
-      if (ui.view === "daemons") {
-        // The latest message is at the bottom, so the list scrolls back from there.
-        const count = daemonHistoryOf(timeline).messages.countUpTo(ui.cursor);
-        return { ...ui, unitScroll: Math.max(0, Math.min(count - 1, ui.unitScroll - by)) };
-      }
-      const last =
-        Math.max(1, timeline.latest.units.size, workRows(timeline, ui.cursor).length) - 1;
-      return { ...ui, unitScroll: Math.max(0, Math.min(last, ui.unitScroll + by)) };
-    }
-    case "details":
-      if (ui.about === "why" || (ui.about === "record" && usualPanel(ui) === "details"))
-        return moveStep(ui, timeline, by);
-      return { ...ui, detailScroll: Math.max(0, ui.detailScroll + by) };
-    case "events": {
-      const moved = stepShown(ui, timeline, matches, by);
-      if (moved.cursor !== ui.cursor) return { ...moved, playing: false };
-      return jump(ui, timeline, -1, moved.message || `no ${wordFor(by > 0 ? 1 : -1)} event`);
-    }
-    default:
-      return unreachable(ui.panel);
+function cancel(ui: UiDraft): void {
+  if (ui.prompt !== null) ui.prompt = null;
+  else if (ui.help) ui.help = false;
+  else if (ui.pager !== null) ui.pager = null;
+  else if (ui.patterns.isOpen) ui.patterns.isOpen = false;
+  else if (ui.trace?.isOpen) ui.trace.isOpen = false;
+  else if (ui.about !== "record" || ui.view === "daemons" || ui.view === "overview") {
+    ui.panel = usualPanel(ui);
+    ui.about = "record";
   }
 }
 
-/** A filter changes the list of events, for which the story may have left no room. */
-const withEvents = (ui: UiState): UiState =>
-  ui.view === "overview" && ui.about === "record" ? { ...ui, panel: "events" } : ui;
-
-function toggleTerm(ui: UiState, term: string): UiState {
-  const terms = ui.filter.split(/\s+/).filter((part) => part !== "");
-  const rest = terms.filter((part) => part !== term);
-  const next = rest.length < terms.length ? rest : [...rest, term];
-  return { ...withEvents(ui), filter: next.join(" "), message: "" };
+/** Moves up or down in the focused panel. */
+function move(ui: UiDraft, timeline: Timeline, matches: Matches, by: number): void {
+  const within = (count: number, place: number): number => Math.max(0, Math.min(count - 1, place));
+  const { cursor, panel, about } = ui;
+  if (ui.help) ui.helpScroll = Math.max(0, ui.helpScroll + by);
+  else if (panel === "hosts") {
+    ui.host = within(
+      (ServiceHistory.of(timeline)?.ids ?? timeline.latest.hosts).length,
+      ui.host + by,
+    );
+  } else if (panel === "units" && ui.view === "daemons") {
+    // The latest message is at the bottom, so the list scrolls back from there.
+    ui.unitScroll = within(
+      daemonHistoryOf(timeline).messages.countUpTo(cursor),
+      ui.unitScroll - by,
+    );
+  } else if (panel === "units") {
+    const count = Math.max(timeline.latest.units.size, workRows(timeline, cursor).length);
+    ui.unitScroll = within(count, ui.unitScroll + by);
+  } else if (panel === "events") {
+    stepShown(ui, timeline, matches, by);
+    if (ui.cursor !== cursor) ui.playing = false;
+    else ui.message ||= `no ${wordFor(by > 0 ? 1 : -1)} event`;
+  } else if (about === "why" || (about === "record" && usualPanel(ui) === "details")) {
+    moveStep(ui, timeline, by);
+  } else ui.detailScroll = Math.max(0, ui.detailScroll + by);
 }
 
-function openPrompt(ui: UiState, timeline: Timeline, of: PromptKind): UiState {
-  if (of === "note" && ui.cursor < 0) return { ...ui, message: "no event is selected" };
+/** A filter changes the list of events, for which the story may have left no room. */
+function showEvents(ui: UiDraft): void {
+  if (ui.view === "overview" && ui.about === "record") ui.panel = "events";
+}
+
+function toggleTerm(ui: UiDraft, term: string): void {
+  const terms = ui.filter.split(/\s+/).filter((part) => part !== "");
+  const rest = terms.filter((part) => part !== term);
+  ui.filter = (rest.length < terms.length ? rest : [...rest, term]).join(" ");
+  showEvents(ui);
+}
+
+function openPrompt(ui: UiDraft, timeline: Timeline, of: PromptKind): void {
+  if (of === "note" && ui.cursor < 0) {
+    ui.message = "no event is selected";
+    return;
+  }
   const earlier: Partial<Record<PromptKind, string | undefined>> = {
     filter: ui.filter,
     words: ui.pager?.words,
   };
-  const text = of === "note" ? noteAt(ui, timeline) : (earlier[of] ?? "");
-  return { ...ui, prompt: { kind: of, text }, playing: false, live: false, message: "" };
+  ui.prompt = { kind: of, text: of === "note" ? noteAt(ui, timeline) : (earlier[of] ?? "") };
+  ui.playing = false;
+  ui.live = false;
 }
 
-function submit(ui: UiState, timeline: Timeline): UiState {
-  if (ui.prompt === null) return ui;
-  const text = ui.prompt.text.trim();
-  const closed = { ...ui, prompt: null };
-  switch (ui.prompt.kind) {
-    case "goto":
-      return goTo(closed, timeline, text);
-    case "note":
-      return writeNote(closed, timeline, text);
-    case "filter":
-      if (ui.trace?.isOpen) return reduceTrace(closed, { kind: "filter", word: text }, timeline);
-      return filterOrSearch(withEvents(ui), timeline, text);
-    case "search":
-      return searchFor(closed, text);
-    case "words":
-      return openMerged(closed, timeline, { words: text });
-    case "line":
-      return goToLine(closed, text);
-    default:
-      return unreachable(ui.prompt.kind);
+function submit(ui: UiDraft, timeline: Timeline): void {
+  if (ui.prompt === null) return;
+  const [kind, text] = [ui.prompt.kind, ui.prompt.text.trim()];
+  ui.prompt = null;
+  if (kind === "goto") goTo(ui, timeline, text);
+  else if (kind === "note") writeNote(ui, timeline, text);
+  else if (kind === "search") searchFor(ui, text);
+  else if (kind === "words") openMerged(ui, timeline, { words: text });
+  else if (kind === "line") goToLine(ui, text);
+  else if (ui.trace?.isOpen) reduceTrace(ui, { kind: "filter", word: text }, timeline);
+  else {
+    showEvents(ui);
+    filterOrSearch(ui, timeline, text);
   }
 }

@@ -1,15 +1,14 @@
 import type { Problem } from "../analysis/incident/index.js";
 import { causeIn } from "../analysis/lanes/index.js";
 import { clientOf, hasOnlyDaemons, subjectsOf, type Timeline } from "../analysis/timeline/index.js";
+import { leave, showDetails, type UiDraft, unproxied } from "./draft.js";
 import { Findings } from "./findings.js";
 import { moveTo } from "./moves.js";
 import type { Panel, UiState } from "./ui-state.js";
 
 /** Chooses the worst problem of the log, and shows its cause unless `stay`. */
-export function chooseWorst(ui: UiState, timeline: Timeline, stay: boolean): UiState {
-  const [worst] = Findings.of(timeline).problems;
-  // What is said about the log itself stays on the screen.
-  return worst === undefined ? ui : { ...choose(ui, timeline, worst, stay), message: ui.message };
+export function chooseWorst(ui: UiDraft, timeline: Timeline, stay: boolean): void {
+  choose(ui, timeline, Findings.of(timeline).problems[0], stay);
 }
 
 /** Whether a replay without a screen opens with the view of users' daemons: the log has nothing else, or their property was violated. */
@@ -20,16 +19,22 @@ export function opensWithDaemons(timeline: Timeline): boolean {
 }
 
 /** Chooses the next problem, in order of their weight, and shows its cause. First comes the one that is chosen. */
-export function nextProblem(ui: UiState, timeline: Timeline, direction: 1 | -1): UiState {
+export function nextProblem(ui: UiDraft, timeline: Timeline, direction: 1 | -1): void {
   const findings = Findings.of(timeline);
-  if (findings.awaitsSearch) return { ...ui, leavesFor: "search", done: true, playing: false };
+  if (findings.awaitsSearch) {
+    leave(ui, "search");
+    return;
+  }
   const { problems } = findings;
-  const place = problemPlace(ui.problem, problems);
+  const problem = unproxied(ui.problem);
+  const place = problemPlace(problem, problems);
   const next = problems[ui.visited || place < 0 ? place + direction : place];
-  if (next !== undefined) return choose(ui, timeline, next, false);
-  if (problems.length === 0) return { ...ui, message: noProblem(findings) };
-  const message = direction === 1 ? "that was the last problem" : "that is the worst problem";
-  return { ...choose(ui, timeline, ui.problem ?? problems[0] ?? null, false), message };
+  if (problems.length === 0) ui.message = noProblem(findings);
+  else {
+    choose(ui, timeline, next ?? problem ?? problems[0], false);
+    if (next === undefined)
+      ui.message = direction === 1 ? "that was the last problem" : "that is the worst problem";
+  }
 }
 
 /** Says why there is no problem to show. */
@@ -47,36 +52,45 @@ export function problemPlace(problem: Problem | null, problems: readonly Problem
   return problems.findIndex((one) => one.kind === problem.kind && one.index === problem.index);
 }
 
-function choose(ui: UiState, timeline: Timeline, problem: Problem | null, stay: boolean): UiState {
-  if (problem === null) return ui;
+function choose(
+  ui: UiDraft,
+  timeline: Timeline,
+  problem: Problem | undefined,
+  stay: boolean,
+): void {
+  if (problem === undefined) return;
   const story = Findings.of(timeline).story(problem);
-  const step = causeIn(story);
-  const chosen = { ...ui, problem, step, visited: !stay };
-  if (stay) return chosen;
-  const { host = "", index = problem.index } = story.steps[step] ?? {};
-  const moved = moveTo(chosen, timeline, index);
-  return {
-    ...withHost(moved, timeline, [host, ...story.rootCause.hosts, ...problem.names]),
-    playing: false,
-  };
+  ui.problem = problem;
+  ui.step = causeIn(story);
+  ui.visited = !stay;
+  if (stay) return;
+  const { host = "", index = problem.index } = story.steps[ui.step] ?? {};
+  showMoment(ui, timeline, index, [host, ...story.rootCause.hosts, ...problem.names]);
 }
 
-/** Selects the first of these that is a host of the user's. */
-function withHost(ui: UiState, { header, latest }: Timeline, names: readonly string[]): UiState {
+/** Selects a record, and the first of these names that is a host of the user's. */
+function showMoment(
+  ui: UiDraft,
+  timeline: Timeline,
+  index: number,
+  names: readonly string[],
+): void {
+  moveTo(ui, timeline, index);
+  ui.playing = false;
   const host = names
-    .filter((name) => name !== clientOf(header))
-    .map((name) => latest.hosts.findIndex((each) => each.name === name))
+    .filter((name) => name !== clientOf(timeline.header))
+    .map((name) => timeline.latest.hosts.findIndex((each) => each.name === name))
     .find((place) => place >= 0);
-  return host === undefined ? ui : { ...ui, host };
+  ui.host = host ?? ui.host;
 }
 
 /** Replaces the problem by the same one of a log that has grown. Who watches the end sees the worst one. */
-export function renewProblem(ui: UiState, timeline: Timeline): UiState {
+export function renewProblem(ui: UiDraft, timeline: Timeline): void {
   const { problems } = Findings.of(timeline);
-  if (ui.problem === null || (ui.live && ui.about !== "why")) {
-    return problems[0] === ui.problem ? ui : chooseWorst(ui, timeline, true);
-  }
-  return { ...ui, problem: problems[problemPlace(ui.problem, problems)] ?? ui.problem };
+  const problem = unproxied(ui.problem);
+  if (problem !== null && (!ui.live || ui.about === "why"))
+    ui.problem = problems[problemPlace(problem, problems)] ?? problem;
+  else if (problems[0] !== problem) chooseWorst(ui, timeline, true);
 }
 
 /** The panel that has the focus when nothing is open. */
@@ -84,22 +98,28 @@ export const usualPanel = ({ problem, view }: UiState): Panel =>
   view === "overview" && problem !== null ? "details" : "events";
 
 /** Opens the story of the problem, or closes it. */
-export function toggleWhy(ui: UiState, timeline: Timeline): UiState {
-  if (ui.trace?.isOpen)
-    return toggleWhy({ ...ui, about: "record", trace: { ...ui.trace, isOpen: false } }, timeline);
-  if (ui.about === "why") return { ...ui, about: "record", panel: usualPanel(ui), message: "" };
-  const chosen = ui.problem === null ? chooseWorst(ui, timeline, true) : ui;
-  if (chosen.problem === null) return { ...ui, message: noProblem(Findings.of(timeline)) };
-  return { ...chosen, about: "why", panel: "details", detailScroll: 0, help: false, message: "" };
+export function toggleWhy(ui: UiDraft, timeline: Timeline): void {
+  if (ui.trace?.isOpen) {
+    ui.trace.isOpen = false;
+    ui.about = "record";
+  }
+  if (ui.about === "why") {
+    ui.about = "record";
+    ui.panel = usualPanel(ui);
+    return;
+  }
+  if (ui.problem === null) chooseWorst(ui, timeline, true);
+  if (ui.problem === null) ui.message = noProblem(Findings.of(timeline));
+  else showDetails(ui, "why");
 }
 
 /** Chooses another moment of the story, and shows it. */
-export function moveStep(ui: UiState, timeline: Timeline, by: number): UiState {
-  if (ui.problem === null) return ui;
-  const { steps } = Findings.of(timeline).story(ui.problem);
+export function moveStep(ui: UiDraft, timeline: Timeline, by: number): void {
+  if (ui.problem === null) return;
+  const { steps } = Findings.of(timeline).story(unproxied(ui.problem));
   const step = Math.max(0, Math.min(steps.length - 1, ui.step + by));
-  const index = steps[step]?.index ?? -1;
-  if (index < 0) return ui;
-  const moved = withHost(moveTo(ui, timeline, index), timeline, [steps[step]?.host ?? ""]);
-  return { ...moved, step, playing: false };
+  const { host = "", index = -1 } = steps[step] ?? {};
+  if (index < 0) return;
+  ui.step = step;
+  showMoment(ui, timeline, index, [host]);
 }

@@ -2,6 +2,7 @@
 import type { TraceNote } from "../../core/view/index.js";
 import { foldedRows, hostsOfTrace, noteSentence, openingOf } from "../analysis/incident/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
+import { makeRoom, type UiDraft, unproxied } from "./draft.js";
 import { moveTo } from "./moves.js";
 import type { TraceView, UiState } from "./ui-state.js";
 
@@ -23,10 +24,10 @@ export function traceViewOf(notes: readonly TraceNote[], isOpen: boolean): Trace
     row: 0,
     trail: [],
   };
-  return opening === undefined ? null : laidOut(view, opening);
+  return opening === undefined ? null : { ...view, ...layOut(view, opening) };
 }
 
-function laidOut(view: TraceView, selected: TraceNote): TraceView {
+function layOut(view: TraceView, selected: TraceNote): Pick<TraceView, "rows" | "row"> {
   const { notes, folds, word, trail } = view;
   const passes = (note: TraceNote): boolean =>
     word === "" ||
@@ -36,55 +37,53 @@ function laidOut(view: TraceView, selected: TraceNote): TraceView {
     folds && word === ""
       ? foldedRows(notes, [selected, ...trail.slice(0, 1)])
       : notes.filter(passes).map((note) => ({ note, folded: 0 }));
-  return { ...view, rows, row: rows.findIndex(({ note }) => note === selected) };
+  return { rows, row: rows.findIndex(({ note }) => note === selected) };
 }
 
-export function reduceTrace(ui: UiState, action: TraceAction, timeline: Timeline): UiState {
-  const view = ui.trace;
+export function reduceTrace(ui: UiDraft, action: TraceAction, timeline: Timeline): void {
+  const view = unproxied(ui.trace);
   const note = view?.rows[view.row]?.note;
-  if (view === null || note === undefined)
-    return {
-      ...ui,
-      message: "no trace.jsonl of this run is beside the log; check --out writes one",
-    };
+  const { trace } = ui;
+  if (trace === null || view === null || note === undefined) {
+    ui.message = "no trace.jsonl of this run is beside the log; check --out writes one";
+    return;
+  }
   const { notes, rows, row, trail } = view;
-  const showing = (trace: TraceView): UiState => ({
-    ...ui,
-    trace,
-    playing: false,
-    help: false,
-    message: "",
-  });
+  const select = (selected: TraceNote, change: Partial<TraceView>): void => {
+    Object.assign(trace, change, layOut({ ...view, ...change }, selected));
+  };
   switch (action.kind) {
     case "scroll":
-      return showing({
-        ...view,
-        trail: [],
-        row: Math.max(0, Math.min(rows.length - 1, row + action.by)),
-      });
+      trace.trail = [];
+      trace.row = Math.max(0, Math.min(rows.length - 1, row + action.by));
+      break;
     case "filter":
-      return showing(laidOut({ ...view, word: action.word }, note));
-    case "toggle":
-      if (view.isOpen) return reduceTrace(ui, { kind: "to-record" }, timeline);
-      return showing({ ...view, isOpen: true });
+      select(note, { word: action.word });
+      break;
     case "fold":
-      return showing(laidOut({ ...view, folds: !view.folds }, note));
+      select(note, { folds: !view.folds });
+      break;
     case "opening":
-      return showing(laidOut({ ...view, trail: [] }, openingOf(notes) ?? note));
+      select(openingOf(notes) ?? note, { trail: [] });
+      break;
+    case "toggle":
     case "to-record":
-      return moveTo(showing({ ...view, isOpen: false }), timeline, timeline.seekTime(note.at));
+      trace.isOpen = action.kind === "toggle" && !view.isOpen;
+      if (!trace.isOpen) moveTo(ui, timeline, timeline.seekTime(note.at));
+      break;
     case "cause": {
       const cause = notes.find(({ id }) => id === note.cause);
-      if (cause === undefined)
-        return { ...ui, message: "no message led to this, but a timer, a start or a fault" };
-      return showing(laidOut({ ...view, trail: [...trail, note] }, cause));
+      if (cause !== undefined) select(cause, { trail: [...trail, note] });
+      else ui.message = "no message led to this, but a timer, a start or a fault";
+      break;
     }
     case "effect": {
       const effect = trail.at(-1) ?? notes.find(({ cause }) => cause === note.id);
-      if (effect === undefined) return { ...ui, message: "nothing followed from this" };
-      return showing(laidOut({ ...view, trail: trail.slice(0, -1) }, effect));
+      if (effect !== undefined) select(effect, { trail: trail.slice(0, -1) });
+      else ui.message = "nothing followed from this";
     }
   }
+  makeRoom(ui);
 }
 
 /** The selected note in words; "" while the lanes are closed. */

@@ -44,7 +44,7 @@ import { type ProgramOptions, pathOf, programOf } from "./programs.js";
 import type { RolloutOptions } from "./rollout.js";
 import { accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
 import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
-import { refuseUnknownOptions, withoutRetiredOptions } from "./unknown-options.js";
+import { refuseUnknownOptions } from "./unknown-options.js";
 import { readAction, type TimelineAction } from "./words.js";
 
 /** Options of `check`. */
@@ -328,8 +328,7 @@ export class Cluster {
     return this.#check(options, framesAbove(this.check));
   }
 
-  async #check(given: CheckOptions, place: string): Promise<Tested | undefined> {
-    const options = withoutRetiredOptions(given);
+  async #check(options: CheckOptions, place: string): Promise<Tested | undefined> {
     refuseUnknownOptions("check", options, CHECK_OPTIONS);
     const { bug = [], tested = false, out, ...seeds } = options;
     const bugs = knownBugs(bug);

@@ -10,5 +10,5 @@ export type { ClusterOptions, Settings } from "./options.js";
 export type { ProgramOptions } from "./programs.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 export { ClusterSeries } from "./series.js";
-export { refuseUnknownOptions, withoutRetiredOptions } from "./unknown-options.js";
+export { refuseUnknownOptions } from "./unknown-options.js";
 export type { TimelineAction } from "./words.js";

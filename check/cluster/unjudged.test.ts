@@ -186,14 +186,4 @@ describe("an option", () => {
       /^check: there is no option seedz; did you mean seeds?\?$/,
     );
   });
-
-  test("that an earlier release documented gets only a warning", async () => {
-    const lines = warnings();
-    const retired = { invariants: "events" };
-    await watching(counter).check({ seeds: 1, ...retired });
-    await checkClusters(fc.nat(), () => watching(counter), { numRuns: 1, ...retired });
-    expect(lines).toEqual(Array(2).fill("warning: the option invariants has no effect; remove it"));
-    await watching(counter).check({ seeds: 1, workers: 2 } as never);
-    expect(lines.at(-1)).toBe("warning: the option workers has no effect; remove it");
-  });
 });

@@ -19,16 +19,3 @@ export function refuseUnknownOptions<Options extends object>(
   const advice = meant === null ? `expected ${names.join(", ")}` : `did you mean ${meant}?`;
   throw new TypeError(`${call}: there is no option ${unknown}; ${advice}`);
 }
-
-/** Tests may name these, but nothing that they judge depends on them. */
-const WITHOUT_EFFECT: readonly string[] = ["invariants", "workers"];
-
-/** Takes those options out, with a warning. */
-export function withoutRetiredOptions<Options extends object>(options: Options): Options {
-  const kept = Object.entries(options).filter(([key]) => {
-    if (!WITHOUT_EFFECT.includes(key)) return true;
-    console.warn(`warning: the option ${key} has no effect; remove it`);
-    return false;
-  });
-  return Object.fromEntries(kept) as Options;
-}

@@ -1,4 +1,4 @@
-import zlib from "node:zlib";
+import { crc32 } from "node:zlib";
 import {
   type Entry,
   fromBufferPromise,
@@ -44,11 +44,11 @@ function contentOf(zip: ZipFile, entry: Entry): Content {
   return { problem: "it is compressed with another method than deflate; unpack it with `7z x`" };
 }
 
-/** yauzl leaves the checksum to its caller. Node has `crc32` from 20.15 on. */
+/** yauzl leaves the checksum to its caller. */
 async function* bytesOf(zip: ZipFile, entry: Entry): AsyncGenerator<Buffer> {
   let sum = 0;
   for await (const chunk of (await zip.openReadStreamPromise(entry)) as AsyncIterable<Buffer>) {
-    sum = zlib.crc32?.(chunk, sum) ?? entry.crc32;
+    sum = crc32(chunk, sum);
     yield chunk;
   }
   if (sum !== entry.crc32) throw new Error("its checksum is wrong");

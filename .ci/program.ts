@@ -1,7 +1,9 @@
 // A program of a user: .ci/run type-checks and runs it beside the installed package.
-import fc from "fast-check";
+import assert from "node:assert/strict";
+import * as fc from "fast-check";
+import { cluster } from "orrery";
 import { kernel } from "orrery/core";
-import { faultPlans } from "orrery/property-tests";
+import { checkClusters, faultPlans } from "orrery/property-tests";
 import { createSimulation, parseScenario } from "orrery/sim";
 
 export * as orrery from "orrery";
@@ -16,7 +18,7 @@ const parsed = parseScenario(
 if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
 const scenario = parsed.value;
 
-fc.assert(
+await fc.assert(
   fc.property(fc.nat(), faultPlans(scenario, { faultsMax: 2 }), (seed, plan) => {
     const run = createSimulation({ scenario, seed, plan });
     while (run.advance(run.at + kernel.SECOND));
@@ -24,4 +26,9 @@ fc.assert(
   }),
   { numRuns: 5 },
 );
+
+// The settings of fast-check are global, so they reach Orrery only if it uses the same copy.
+fc.configureGlobal({ numRuns: 3 });
+const tested = await checkClusters(fc.constant(3), (hosts) => cluster({ hosts, duration: "10s" }));
+assert.equal(tested.runs, 3);
 console.log("the program ran");

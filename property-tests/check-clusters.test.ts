@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Cluster, PropertyViolation } from "../check/cluster/index.js";
 import { saying, small, withProgram } from "../check/cluster/testing.js";
@@ -78,18 +78,18 @@ test("generated kills of a misspelt unit are no pass", async () => {
 test("check takes a generated plan, but not one for other hosts", async () => {
   const { scenario } = uncut(3);
   const plans = faultPlans(scenario, { fromMs: 2_000, units: [] });
-  const [faults = ""] = fc.sample(
+  const [faults = ""] = await fc.sample(
     plans.filter((plan) => plan.faults.some(({ kind }) => kind === "partition")),
-    1,
+    { numRuns: 1 },
   );
   const { report } = await violationOf(uncut(3).check({ seed: 1, faults }));
   expect(report.failure?.broken.at).toBeGreaterThanOrEqual(2_000_000);
   await expect(uncut(1).check({ seed: 1, faults })).rejects.toThrow(/^faults: found/);
 });
 
-test("every generated plan can be repeated from its text", () => {
+test("every generated plan can be repeated from its text", async () => {
   const { scenario } = small({ hosts: 3, containers: {} });
-  fc.assert(
+  await fc.assert(
     fc.property(faultPlans(scenario, { loseDisks: true }), (plan) => {
       expect(parseFaultPlan(writeFaultPlan(scenario, plan), "faults", scenario)).toMatchObject({
         value: plan,

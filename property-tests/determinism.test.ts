@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { runs } from "../core/kernel/testing/sample.js";
 import { cases } from "./arbitraries/case.js";
@@ -13,8 +13,8 @@ import { droppingKeepsThePast, headerBringsBack, runsAlike, slicesAlike } from "
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("two runs of one origin are the same, record by record (state that outlives a run, a Map in another order)", () => {
-  fc.assert(
+test("two runs of one origin are the same, record by record (state that outlives a run, a Map in another order)", async () => {
+  await fc.assert(
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(runsAlike(scenario, seed, plan)).toBeNull();
     }),
@@ -22,9 +22,9 @@ test("two runs of one origin are the same, record by record (state that outlives
   );
 });
 
-test("a run in slices is the run at once (an event on a slice's border taken twice or late)", () => {
+test("a run in slices is the run at once (an event on a slice's border taken twice or late)", async () => {
   const slice = fc.integer({ min: 1_000, max: 5_000_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(cases(), slice, ({ scenario, seed, plan }, µs) => {
       expect(slicesAlike(scenario, seed, plan, µs)).toBeNull();
     }),
@@ -32,8 +32,8 @@ test("a run in slices is the run at once (an event on a slice's border taken twi
   );
 });
 
-test("a log's header brings its run back (a scenario value that JSON changes)", () => {
-  fc.assert(
+test("a log's header brings its run back (a scenario value that JSON changes)", async () => {
+  await fc.assert(
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(headerBringsBack(scenario, seed, plan)).toBeNull();
     }),
@@ -41,9 +41,9 @@ test("a log's header brings its run back (a scenario value that JSON changes)", 
   );
 });
 
-test("dropping a fault leaves what came before as it was (faults that share a random stream)", () => {
+test("dropping a fault leaves what came before as it was (faults that share a random stream)", async () => {
   const dropping = cases({ faults: { loseDisks: true } }).filter((c) => c.plan.faults.length > 0);
-  fc.assert(
+  await fc.assert(
     fc.property(dropping, fc.nat(), ({ scenario, seed, plan }, n) => {
       const dropped = n % plan.faults.length;
       expect(droppingKeepsThePast(scenario, seed, plan, dropped)).toBeNull();
@@ -52,9 +52,9 @@ test("dropping a fault leaves what came before as it was (faults that share a ra
   );
 });
 
-test("both runners agree on whole hosts fed what a run told them (a recipe that keeps what it pushed, a fact of the world's that no stimulus brought)", () => {
+test("both runners agree on whole hosts fed what a run told them (a recipe that keeps what it pushed, a fact of the world's that no stimulus brought)", async () => {
   const short = { secondsMin: 30, secondsMax: 40 };
-  fc.assert(
+  await fc.assert(
     fc.property(
       cases({ scenario: short, faults: { loseDisks: true } }),
       ({ scenario, seed, plan }) => {
@@ -65,7 +65,7 @@ test("both runners agree on whole hosts fed what a run told them (a recipe that 
   );
 });
 
-test("a flip of any bit of a log names the record that holds it (a checksum that skips a byte)", () => {
+test("a flip of any bit of a log names the record that holds it (a checksum that skips a byte)", async () => {
   const path = join(folder, "run.orlog");
   const scratch = join(folder, "flipped.orlog");
   const scenario = scenarioOf({
@@ -92,7 +92,7 @@ test("a flip of any bit of a log names the record that holds it (a checksum that
   };
   everyByteOf(middle, bytes.indexOf(10, middle) + 1);
   everyByteOf(bytes.lastIndexOf(10, bytes.length - 2), bytes.length);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length - 1), fc.nat(7), (byte, bit) => {
       expect(flipIsNamed(path, scratch, byte, bit)).toBeNull();
     }),

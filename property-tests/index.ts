@@ -3,10 +3,10 @@
  * that run them. A check returns null if the property holds, or else a sentence that says what is wrong.
  *
  * ```ts
- * import fc from "fast-check";
+ * import * as fc from "fast-check";
  * import { cases, holdsInvariants } from "orrery/property-tests";
  *
- * fc.assert(
+ * await fc.assert(
  *   fc.property(cases(), ({ scenario, seed, plan }) => {
  *     const problem = holdsInvariants(scenario, seed, plan);
  *     if (problem !== null) throw new Error(problem);

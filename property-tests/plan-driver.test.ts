@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Parsed, SECOND } from "../core/kernel/index.js";
 import type { Inventory } from "../core/operate/capacity/index.js";
@@ -131,8 +131,8 @@ const cases = fc
 
 test("the planner and the controller update the same hosts in each wave", {
   timeout: 3_600_000,
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(cases, ([hosts, policy, seed]) => {
       const text = JSON.stringify(policy);
       const { up, waves } = new PlanRunner(planOf(hosts, text).plan).run(seed);

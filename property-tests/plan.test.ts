@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
@@ -90,8 +90,8 @@ const timesOf = ({ down, granted, up }: Record<"down" | "granted" | "up", Iterab
   return { granted: [...granted], down: [...down], up: [...up] };
 };
 
-test("a planned rollout has the same times as the machines, to the microsecond", () => {
-  fc.assert(
+test("a planned rollout has the same times as the machines, to the microsecond", async () => {
+  await fc.assert(
     fc.property(plans, fc.nat(), (plan, seed) => {
       const planned = timesOf(new PlanRunner(plan).run(seed));
       expect(planned).toEqual(timesOf(new Machines(plan, seed).run()));
@@ -119,8 +119,8 @@ function withController(plan: RolloutPlan): RolloutPlan {
   };
 }
 
-test("without pods, the fast way of rolling reboots has the times of the controller that drains", () => {
-  fc.assert(
+test("without pods, the fast way of rolling reboots has the times of the controller that drains", async () => {
+  await fc.assert(
     fc.property(plans, fc.nat(), (drawn, seed) => {
       const plan: RolloutPlan = {
         ...drawn,
@@ -134,8 +134,8 @@ test("without pods, the fast way of rolling reboots has the times of the control
   );
 });
 
-test("a lock that is released four seconds later is noticed", () => {
-  const [plan] = fc.sample(plans, { numRuns: 1, seed: 3 }) as [RolloutPlan];
+test("a lock that is released four seconds later is noticed", async () => {
+  const [plan] = (await fc.sample(plans, { numRuns: 1, seed: 3 })) as [RolloutPlan];
   const locked: RolloutPlan = {
     ...plan,
     staged: true,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../core/kernel/testing/sample.js";
 import { cases } from "./arbitraries/case.js";
@@ -6,8 +6,8 @@ import { scenarioOf } from "./arbitraries/scenario.js";
 import { slotsStaySafe } from "./checks/hosts-again.js";
 import { holdsInvariants, violationsOf } from "./checks/invariants.js";
 
-test("every named invariant holds whatever fails (a lock given away twice, a slot written while it runs)", () => {
-  fc.assert(
+test("every named invariant holds whatever fails (a lock given away twice, a slot written while it runs)", async () => {
+  await fc.assert(
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(holdsInvariants(scenario, seed, plan)).toBeNull();
     }),
@@ -41,8 +41,8 @@ test("an etcd that is killed during discovery breaks no invariant (a refused mem
   expect(holdsInvariants(scenario, 0, { faults: [kill] })).toBeNull();
 });
 
-test("lost disks break raft's promises and nothing else (a reboot lock or a slot that depended on them)", () => {
-  fc.assert(
+test("lost disks break raft's promises and nothing else (a reboot lock or a slot that depended on them)", async () => {
+  await fc.assert(
     fc.property(cases({ faults: { loseDisks: true } }), ({ scenario, seed, plan }) => {
       const broken = violationsOf(scenario, seed, plan).map((violation) => violation.invariant);
       expect(broken.filter((name) => name.startsWith("update-"))).toEqual([]);
@@ -51,9 +51,9 @@ test("lost disks break raft's promises and nothing else (a reboot lock or a slot
   );
 });
 
-test("a unit has one copy while no fault outlives the TTL of its host (an engine that moves units too soon)", () => {
+test("a unit has one copy while no fault outlives the TTL of its host (an engine that moves units too soon)", async () => {
   const brief = { durationMaxMs: 2_000, faultsMax: 20 };
-  fc.assert(
+  await fc.assert(
     fc.property(cases({ faults: brief }), ({ scenario, seed, plan }) => {
       const timeline = scenario.timeline.filter((entry) => entry.action.kind !== "partition");
       const broken = violationsOf({ ...scenario, timeline }, seed, plan);
@@ -63,8 +63,8 @@ test("a unit has one copy while no fault outlives the TTL of its host (an engine
   );
 });
 
-test("no host writes the slot it runs, and each keeps one that boots (power lost in the middle of an update)", () => {
-  fc.assert(
+test("no host writes the slot it runs, and each keeps one that boots (power lost in the middle of an update)", async () => {
+  await fc.assert(
     fc.property(cases({ faults: { loseDisks: true } }), ({ scenario, seed, plan }) => {
       expect(slotsStaySafe(scenario, seed, plan)).toBeNull();
     }),

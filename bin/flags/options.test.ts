@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cluster } from "../../check/cluster/index.js";
 import { wordsOfChoices } from "../../sim/scenario/index.js";
@@ -90,8 +90,8 @@ const anyOptions = fc
     return { ...without(options, absent.flat()), ...(own.length > 0 && { programs: own }) };
   });
 
-test("any options, written as words and read again, are the same value", () => {
-  fc.assert(
+test("any options, written as words and read again, are the same value", async () => {
+  await fc.assert(
     fc.property(anyOptions, (options: object) => {
       const choices = pick(CHOICES, options);
       const words = [

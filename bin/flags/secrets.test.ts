@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
 import { cluster } from "../../check/cluster/index.js";
 import { buildImage } from "../../sim/images/testing.js";
@@ -47,8 +47,8 @@ function read(words: readonly string[]): Options {
 /** Only its place shows that it is a secret. */
 const password = fc.stringMatching(/^Zq7x[a-zA-Z]{4,12}[!*~]?$/);
 
-function forAnyPassword(holds: (secret: string) => void): void {
-  fc.assert(fc.property(password, holds), { seed: 1, numRuns: 2 });
+async function forAnyPassword(holds: (secret: string) => void): Promise<void> {
+  await fc.assert(fc.property(password, holds), { seed: 1, numRuns: 2 });
 }
 
 test.each([
@@ -69,8 +69,8 @@ test.each([
   ["--prepare", `psql -c "CREATE ROLE a PASSWORD '§'"`],
   ["--prepare", "ADMIN_PASSWORD='a §' make"],
   ["--arg", "--token=§"],
-])("%s %s is printed with a reference, which reads back as the value", (option, text) => {
-  forAnyPassword((secret) => {
+])("%s %s is printed with a reference, which reads back as the value", async (option, text) => {
+  await forAnyPassword((secret) => {
     const options = read([option, text.replaceAll("§", secret)]);
     const words = wordsOfPrograms(withoutSecrets(options));
     expect(words.join() + optionsFileText(folder, options)).not.toMatch(/Zq7x|plain-words/);
@@ -114,7 +114,7 @@ test.each([
 test("a scenario has references for the secrets of the library's options, a Procfile and a Compose file", async () => {
   const images = { app: join(folder, "app.tar") };
   await buildImage(images.app, { name: "app", layers: [{ "/a": "" }] });
-  forAnyPassword((secret) => {
+  await forAnyPassword((secret) => {
     const environment = { STRIPE: secret };
     const line = `DB_PASSWORD=a${secret} node server.mjs $STRIPE --token b${secret}`;
     const services = {

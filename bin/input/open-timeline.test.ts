@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
@@ -66,13 +66,13 @@ function inMemory(): Timeline {
 /** Opens the log with an index, which its size alone would not give it. */
 const open = () => openTimeline(path(), 1);
 
-function expectSame(found: Timeline, expected: Timeline, runs = 30): void {
+async function expectSame(found: Timeline, expected: Timeline, runs = 30): Promise<void> {
   expect(found.length).toBe(expected.length);
   expect(found.latest).toEqual(expected.latest);
   expect({ ...found.chronicle }).toEqual({ ...expected.chronicle });
   expect(found.marks.leaders.toArray()).toEqual(expected.marks.leaders.toArray());
   const place = fc.integer({ min: -1, max: expected.length });
-  fc.assert(
+  await fc.assert(
     fc.property(place, (i) => {
       expect(found.at(i)).toEqual(expected.at(i));
       expect(found.causes.of(i)).toEqual(expected.causes.of(i));
@@ -87,37 +87,37 @@ function expectSame(found: Timeline, expected: Timeline, runs = 30): void {
   );
 }
 
-test("a timeline with an index is the same as one in memory", () => {
-  expectSame(open().timeline, whole);
+test("a timeline with an index is the same as one in memory", async () => {
+  await expectSame(open().timeline, whole);
   const { mtimeMs } = statSync(index());
-  expectSame(open().timeline, whole);
+  await expectSame(open().timeline, whole);
   expect(statSync(index()).mtimeMs).toBe(mtimeMs);
 });
 
-test("a damaged index is written again", () => {
+test("a damaged index is written again", async () => {
   open();
   const good = readFileSync(index());
-  fc.assert(
-    fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), (byte, change) => {
+  await fc.assert(
+    fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), async (byte, change) => {
       const damaged = Buffer.from(good);
       damaged[byte] = (damaged[byte] ?? 0) ^ change;
       writeFileSync(index(), damaged);
-      expectSame(open().timeline, whole, 3);
+      await expectSame(open().timeline, whole, 3);
       expect(readFileSync(index()).equals(damaged)).toBe(false);
     }),
     { numRuns: 5 },
   );
   truncateSync(index(), good.length >> 1);
-  expectSame(open().timeline, whole, 3);
+  await expectSame(open().timeline, whole, 3);
 });
 
-test("an index of another log is written again", () => {
+test("an index of another log is written again", async () => {
   open();
   const lines = text.split("\n");
   writeFileSync(path(), lines.slice(0, 100).join("\n"), "latin1");
-  expectSame(open().timeline, inMemory(), 3);
+  await expectSame(open().timeline, inMemory(), 3);
   writeFileSync(path(), text, "latin1");
-  expectSame(open().timeline, whole, 3);
+  await expectSame(open().timeline, whole, 3);
 });
 
 test("an index hides no damage of its log, whatever the times of the files say", () => {
@@ -128,15 +128,15 @@ test("an index hides no damage of its log, whatever the times of the files say",
   writeFileSync(path(), text, "latin1");
 });
 
-test("another file with the name of the index is kept", () => {
+test("another file with the name of the index is kept", async () => {
   writeFileSync(index(), "my own index");
-  expectSame(open().timeline, whole, 3);
+  await expectSame(open().timeline, whole, 3);
   indexLog(path());
   expect(readFileSync(index(), "utf8")).toBe("my own index");
   rmSync(index());
 });
 
-test("a log that is still written, cut or damaged opens as far as it goes", () => {
+test("a log that is still written, cut or damaged opens as far as it goes", async () => {
   const half = text.lastIndexOf("\n", text.length >> 1) + 1;
   writeFileSync(path(), text.slice(0, half), "latin1");
   expect(open().status?.kind).toBe("truncated");
@@ -146,7 +146,7 @@ test("a log that is still written, cut or damaged opens as far as it goes", () =
     for (const indexFrom of [1, text.length - half]) {
       const { timeline, status } = openTimeline(path(), indexFrom);
       expect(status?.kind).toBe(until === text.length ? "ended" : "truncated");
-      expectSame(timeline, inMemory(), 5);
+      await expectSame(timeline, inMemory(), 5);
     }
   }
   // An index is continued again and again, in small and in large steps.
@@ -154,7 +154,7 @@ test("a log that is still written, cut or damaged opens as far as it goes", () =
   open();
   for (const part of [0.51, 0.52, 0.7, 0.9, 1]) {
     writeFileSync(path(), text.slice(0, Math.ceil(part * text.length)), "latin1");
-    expectSame(open().timeline, inMemory(), 5);
+    await expectSame(open().timeline, inMemory(), 5);
   }
   appendFileSync(path(), "x\n");
   expect(open().status?.kind).toBe("damaged");
@@ -167,23 +167,23 @@ test("a folder without an index file stays as it is", () => {
   expect(readdirSync(folder)).toEqual(["run.orlog"]);
 });
 
-test("a large log gets its index when it is finished, and a small one in its place removes it", () => {
+test("a large log gets its index when it is finished, and a small one in its place removes it", async () => {
   writeFileSync(`${index()}.999999999.tmp`, "what a killed process has left");
   indexLog(path(), 1);
   expect(readdirSync(folder)).toEqual(["run.orlog", "run.orlog.idx"]);
   const { ino } = statSync(index());
-  expectSame(open().timeline, whole, 3);
+  await expectSame(open().timeline, whole, 3);
   expect(statSync(index()).ino).toBe(ino);
   indexLog(path());
   expect(readdirSync(folder)).toEqual(["run.orlog"]);
 });
 
-test("a log whose folder cannot be written has an index elsewhere", () => {
+test("a log whose folder cannot be written has an index elsewhere", async () => {
   rmSync(index(), { force: true });
   // A folder in place of the unfinished file stops everyone, even root.
   const blocked = `${index()}.${process.pid}.tmp`;
   mkdirSync(blocked);
-  expectSame(open().timeline, whole, 5);
+  await expectSame(open().timeline, whole, 5);
   rmdirSync(blocked);
   expect(readdirSync(folder)).toEqual(["run.orlog"]);
 });

@@ -1,6 +1,6 @@
 /** All that judges a run or shows its verdict gives the same answer. */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cluster, type PropertyViolation } from "../../check/index.js";
 import { VERDICT_WORDS, type Verdict } from "../../core/kernel/index.js";
@@ -80,7 +80,7 @@ test("the command, the library, explain, report and JUnit agree, and nothing tha
 }, async () => {
   const seen = new Set<Verdict>();
   await fc.assert(
-    fc.asyncProperty(clusters, async (drawn) => {
+    fc.property(clusters, async (drawn) => {
       const path = file("shop.yaml", textOf(drawn));
       const log = at("run.orlog");
       const run = await orrery("run", path, "-q", "--out", log, "--overwrite");

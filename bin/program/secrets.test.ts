@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { orrery, scratch } from "../testing/program.js";
 import { leaksIn } from "../testing/secrets.js";
@@ -112,7 +112,7 @@ test.skipIf(process.platform === "win32")(
   async () => {
     const value = fc.stringMatching(/^[a-z]{2}Zq7x[0-9]{4}[A-Za-z0-9]{4,12}$/);
     const values = fc.uniqueArray(value, { minLength: PLACES.length, maxLength: PLACES.length });
-    const [drawn = []] = fc.sample(values, { seed: 1, numRuns: 1 });
+    const [drawn = []] = await fc.sample(values, { seed: 1, numRuns: 1 });
     const of = Object.fromEntries(PLACES.map((place, i) => [place, drawn[i]]));
     mkdirSync(at("given/results"), { recursive: true });
     file("given/server.mjs", ECHO);

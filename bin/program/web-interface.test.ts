@@ -176,7 +176,7 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     onTestFinished(async () => void (child.kill() && (await ended)));
     const link = await new Promise<string>((resolve, reject) => {
       child.stderr?.on("data", (text: string) => text.match(/http\S+#token=\S+/)?.forEach(resolve));
-      ended.then(({ err }) => reject(new Error(err)));
+      void ended.then(({ err }) => reject(new Error(err)));
     });
     const ada = await open(link);
     await ada.activates("Cluster");

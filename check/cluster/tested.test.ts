@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Tested } from "../../sim/runs/index.js";
 import { testedLines } from "../report/tested.js";
@@ -20,7 +20,7 @@ test("a check returns its counts only if asked, because fast-check takes them fo
     properties: [],
   });
   await fc.assert(
-    fc.asyncProperty(fc.nat(), (seed) => small().check({ seed })),
+    fc.property(fc.nat(), (seed) => small().check({ seed })),
     { numRuns: 1 },
   );
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type DaemonDefinition, defineDaemon } from "../../core/host/index.js";
 import { checkClusters, daemonRequests, faultPlans } from "../../property-tests/index.js";

@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import type { Predicate } from "../../sim/runs/index.js";
 import {
@@ -285,7 +285,7 @@ describe("a property", () => {
     const subject = shop().always("mine", unique("slod"));
     const seen: string[] = [];
     const check = async (seed: number) => void seen.push(await outcomeOf(subject, { seed }));
-    await fc.assert(fc.asyncProperty(fc.nat(), check), { numRuns: 2 });
+    await fc.assert(fc.property(fc.nat(), check), { numRuns: 2 });
     expect(seen).toEqual([expect.stringMatching(/^warning.*waits for say\("slod"\)/), ""]);
   });
 

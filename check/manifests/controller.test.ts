@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MINUTE, SECOND } from "../../core/kernel/index.js";
 import { scenarioFromJson } from "../../sim/scenario/index.js";
@@ -73,7 +73,7 @@ test("the controller keeps its flags, but waits neither for its window nor for a
   });
 });
 
-test("the scenario of any dump can be read from its log", () => {
+test("the scenario of any dump can be read from its log", async () => {
   const store = deployment(
     {},
     {},
@@ -81,7 +81,7 @@ test("the scenario of any dump can be read from its log", () => {
     "new",
     "StatefulSet",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(dumps(), (objects) => {
       const room = node("large", { cpu: 64 });
       const text = JSON.stringify(scenarioOf([...objects, room, store]));

@@ -1,6 +1,6 @@
 /** `plan drain` and a rehearsal read one dump. The pods run this machine's Redis. */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { warmShellIn } from "../../bin/testing/shell.js";
@@ -58,7 +58,7 @@ test.skipIf(whyNot("databases"))(
         pending: rehearsed.pending && new Set(homeless.map(({ pod }) => workloadOf(pod))),
       });
     };
-    const property = fc.asyncProperty(dumps(REDIS), fc.integer({ min: 1, max: 100 }), agree);
+    const property = fc.property(dumps(REDIS), fc.integer({ min: 1, max: 100 }), agree);
     await fc.assert(property, { numRuns: 12, endOnFailure: true });
   },
 );

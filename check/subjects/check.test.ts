@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { verdictOf } from "../../sim/runs/judges/judge.js";
@@ -45,7 +45,7 @@ test("the tally depends neither on the number of lanes nor on which run ends fir
   const outcomes = fc.array(fc.record({ fails: fc.boolean(), turns: fc.nat(9) }), { minLength: 1 });
   const lanes = fc.integer({ min: 1, max: 5 });
   await fc.assert(
-    fc.asyncProperty(outcomes, lanes, fc.boolean(), async (seeds, size, keepGoing) => {
+    fc.property(outcomes, lanes, fc.boolean(), async (seeds, size, keepGoing) => {
       const runner: Runner = {
         size,
         async run({ seed }) {

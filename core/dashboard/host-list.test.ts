@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Micros, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
@@ -138,8 +138,8 @@ test("changes of many hosts have each host once, and fit into a request", () => 
 });
 
 // Catches a "retry all" that hits other hosts than its row has counted, and an order that disagrees with what the rows show.
-test("each number of the failures leads to so many hosts, and every order is that of the rows", () => {
-  fc.assert(
+test("each number of the failures leads to so many hosts, and every order is that of the rows", async () => {
+  await fc.assert(
     fc.property(
       course,
       fc.constantFrom(...HOST_SORTS),

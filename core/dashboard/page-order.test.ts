@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareNames } from "../view/index.js";
 import { pageInOrder } from "./page-order.js";
@@ -15,12 +15,12 @@ test("numbers in names are ordered by their value", () => {
 });
 
 // Catches an order that is not transitive, with which a host would be on two pages or on none.
-test("a page is a slice of the sorted names", () => {
+test("a page is a slice of the sorted names", async () => {
   const names = fc.array(fc.string({ unit: fc.constantFrom(..."-019a"), maxLength: 4 }), {
     maxLength: 200,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.nat(200), fc.nat(50), (all, from, size) => {
       expect(pageOfNames(all, from, from + size)).toEqual(sorted(all).slice(from, from + size));
     }),

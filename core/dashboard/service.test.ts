@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, hashState, MINUTE, type Micros, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
@@ -312,8 +312,8 @@ test("a search is for plain text in any case, over all applications", () => {
 });
 
 // Catches a view that changes a decision, and a shortcut of the list that disagrees with the page of the host.
-test("views agree with each other, and a service that is watched decides as one that is not", () => {
-  fc.assert(
+test("views agree with each other, and a service that is watched decides as one that is not", async () => {
+  await fc.assert(
     fc.property(course, (steps) => {
       const config = { profile: "fixed", epoch: EPOCH } as const;
       const [state, unwatched] = [updateServer.create(config), updateServer.create(config)];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { etcdctlRequest, isEtcdctlModelled } from "./etcdctl.js";
 
@@ -28,12 +28,12 @@ test("commands without a required argument are refused, and commands that need s
   }
 });
 
-test("whatever the arguments are, they are a request or refused", () => {
+test("whatever the arguments are, they are a request or refused", async () => {
   const word = fc.oneof(
     fc.constantFrom("set", "rm", "ls", "--ttl", "--ttl=5", "--", "-", "/a", "--peers", "=", "--="),
     fc.string({ maxLength: 8 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 8 }), (args) => {
       const made = etcdctlRequest(args);
       expect(made === null || isEtcdctlModelled(args)).toBe(true);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
@@ -20,7 +20,7 @@ function lived(): readonly HostStimulus[] {
   return cluster.told.filter(({ node }) => node === 0).map(({ stimulus }) => stimulus);
 }
 
-test("a host behaves the same in place and under immer, for any stimuli in any order (a draft kept in an effect)", () => {
+test("a host behaves the same in place and under immer, for any stimuli in any order (a draft kept in an effect)", async () => {
   const base = lived();
   const wild: fc.Arbitrary<HostStimulus> = fc.oneof(
     fc.constant<HostStimulus>({ kind: "power-on" }),
@@ -41,7 +41,7 @@ test("a host behaves the same in place and under immer, for any stimuli in any o
     fc.nat(base.length - 1).map((i) => base[i] as HostStimulus),
   );
   const change = fc.tuple(fc.nat(base.length), wild);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 8 }), fc.nat(base.length), (changes, length) => {
       const stimuli = base.slice(0, length);
       for (const [at, stimulus] of changes) stimuli.splice(at, 0, stimulus);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   createGenerator,
@@ -64,9 +64,9 @@ test("a state's hash does not depend on the order of keys and entries", () => {
   expect(hashState(left)).toBe(hashState(right));
 });
 
-test("states that differ hash differently", () => {
+test("states that differ hash differently", async () => {
   const state = fc
-    .jsonValue({ noUnicodeString: true })
+    .jsonValue({ stringUnit: "grapheme-ascii" })
     .filter((v) => !/\d\.\d|e-|-0\b/.test(JSON.stringify(v) ?? ""));
   const canonical = (v: unknown): string =>
     JSON.stringify(v, (_, item: unknown) =>
@@ -78,7 +78,7 @@ test("states that differ hash differently", () => {
     typeof v === "number"
       ? Number.isSafeInteger(v)
       : v === null || typeof v !== "object" || Object.values(v).every(integers);
-  fc.assert(
+  await fc.assert(
     fc.property(state.filter(integers), state.filter(integers), (l, r) => {
       expect(hashState(l) === hashState(r)).toBe(canonical(l) === canonical(r));
     }),
@@ -109,12 +109,12 @@ const shelf: Machine<null, Shelf, Move, { last: readonly string[] }, Move> = {
   },
 };
 
-test("the two runners give the same states, facts and effects", () => {
+test("the two runners give the same states, facts and effects", async () => {
   const move: fc.Arbitrary<Move> = fc.oneof(
     fc.record({ kind: fc.constant("add" as const), title: fc.string() }),
     fc.record({ kind: fc.constant("note" as const), at: fc.nat(5), text: fc.string() }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(move), (moves) => {
       const owned = shelf.create(null);
       let state = shelf.create(null);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   isTornLine,
@@ -59,8 +59,8 @@ test("encoded records are decoded unchanged, and their lines are printable ASCII
   expect(read(text)).toEqual({ kind: "ended", records: RECORDS });
 });
 
-test("any JSON data and any host name come back (an unescaped character would move the checksum)", () => {
-  fc.assert(
+test("any JSON data and any host name come back (an unescaped character would move the checksum)", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.string({ unit: "binary" }), (data, host) => {
       const normal: unknown = JSON.parse(JSON.stringify(data));
       const records = [{ ...fact(1, 2, normal), host }];

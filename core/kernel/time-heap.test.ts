@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { TimeHeap } from "./time-heap.js";
 
-test("events leave by time and then by key, also beyond the first capacity", () => {
-  fc.assert(
+test("events leave by time and then by key, also beyond the first capacity", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(5), fc.nat(50)), { size: "medium" }), (events) => {
       const heap = new TimeHeap(1);
       for (const [time, key] of events) heap.push(time, key);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { changesBetween, DaemonStates, snapshotOf } from "./daemon-steps.js";
 
@@ -16,8 +16,8 @@ function step(states: DaemonStates, before: unknown, after: unknown): void {
   states.append({ kind: "host.daemon-stepped", host: "a", data });
 }
 
-test("the changes between two states turn one into the other, also after a trip through a log", () => {
-  fc.assert(
+test("the changes between two states turn one into the other, also after a trip through a log", async () => {
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 5 }), (values) => {
       const snapshots = values.map(snapshotOf);
       const states = new DaemonStates();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FaultPlan, Scenario } from "../../sim/index.js";
 import { type FaultLimits, faultPlans } from "./fault-plan.js";
 import { type ScenarioLimits, type ScenarioShape, scenarioOf, scenarioShapes } from "./scenario.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DaemonRequest } from "../../check/cluster/index.js";
 import { refuseUnknownOptions } from "../../check/cluster/index.js";
 import { groupOfDaemon } from "../../sim/scenario/index.js";

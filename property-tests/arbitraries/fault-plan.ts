@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { refuseUnknownOptions } from "../../check/cluster/index.js";
 import type { FaultPlan, Scenario } from "../../sim/index.js";
 import { type Fault, type FaultKind, faultPlan } from "../../sim/scenario/index.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseScenario, type Scenario } from "../../sim/index.js";
 import { hostName, NEXT_RELEASE, type TimelineLine, timelines, UNITS } from "./timeline.js";
 import { type Topology, topologies } from "./topology.js";
@@ -35,7 +35,7 @@ const LIMITS: ScenarioLimits = { secondsMin: 60, secondsMax: 150 };
  * {@link scenarioOf}.
  *
  * ```ts
- * const [shape] = fc.sample(scenarioShapes(), 1);
+ * const [shape] = await fc.sample(scenarioShapes(), { numRuns: 1 });
  * console.log(shape.topology.hosts, shape.seconds);
  * ```
  */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Topology } from "./topology.js";
 
 /** One entry of a timeline, as in a scenario file. */
@@ -24,7 +24,7 @@ const UNIT_NAMES = ["web@1.service", "web@2.service", "sidekick@1.service", "eve
  * Generates timelines of up to eight actions of an operator.
  *
  * ```ts
- * const [timeline] = fc.sample(timelines(topology, 10, 60), 1);
+ * const [timeline] = await fc.sample(timelines(topology, 10, 60), { numRuns: 1 });
  * // [{ at: "12345ms", do: "fleet-start", units: ["web@1.service"] }, …]
  * ```
  *

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The number of hosts, their zones, and how they find each other. */
 export interface Topology {

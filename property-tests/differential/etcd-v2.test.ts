@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import type { V2Request } from "../../core/models/etcd/index.js";
@@ -28,12 +28,9 @@ test.skipIf(missing)(
   "a real etcd and the v2 store give the same answers to the same requests",
   async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(step, { minLength: 1, maxLength: 60, size: "max" }),
-        async (steps) => {
-          expect(await compareRuns(clientUrl(), steps)).toEqual([]);
-        },
-      ),
+      fc.property(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), async (steps) => {
+        expect(await compareRuns(clientUrl(), steps)).toEqual([]);
+      }),
       { numRuns: RUNS },
     );
   },
@@ -43,7 +40,7 @@ test.skipIf(missing)(
   "a real etcd and the v2 store expire the same keys and notify the same watchers",
   async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(expiringStep, { minLength: 1, maxLength: 40, size: "max" }),
         async (steps) => {
           const wait = SHORT_TTL * 1000 + 1200;

@@ -33,7 +33,7 @@ function ask(request: RequestOp): Step {
 test.skipIf(missing)(
   "three real members and their model give the same answers to 300 random requests",
   async () => {
-    const steps = generateSteps(20261121, 0, 300, FLAVOR);
+    const steps = await generateSteps(20261121, 0, 300, FLAVOR);
     expect(await play(3, steps)).toEqual({ steps: 300, difference: null });
   },
 );

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { applySlotFlags, installedSlots, prioritize } from "../../core/models/update/index.js";
@@ -67,9 +67,9 @@ test("cgpt is installed if ORRERY_WITNESS_REQUIRED is set", () => {
   expect(available || !required).toBe(true);
 });
 
-test.runIf(available)("cgpt writes the attribute that the codec writes", () => {
+test.runIf(available)("cgpt writes the attribute that the codec writes", async () => {
   createDisk();
-  fc.assert(
+  await fc.assert(
     fc.property(flags, (f) => {
       const before = attributeOf(USR_A);
       setFlags(USR_A, f);
@@ -82,9 +82,9 @@ test.runIf(available)("cgpt writes the attribute that the codec writes", () => {
 
 test.runIf(available)(
   "cgpt reads the flags that the codec reads, and both leave other bits alone",
-  () => {
+  async () => {
     createDisk();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(0xffff), flags, (attribute, f) => {
         // cgpt sets and shows the upper sixteen bits.
         cgpt("add", "-i", USR_A, "-A", attribute);
@@ -104,9 +104,9 @@ test.runIf(available)(
   },
 );
 
-test.runIf(available)("cgpt add and prioritize change two slots as the model does", () => {
+test.runIf(available)("cgpt add and prioritize change two slots as the model does", async () => {
   createDisk();
-  fc.assert(
+  await fc.assert(
     fc.property(flags, flags, fc.nat(15), (a, b, tries) => {
       setFlags(KERNEL_A, a);
       setFlags(KERNEL_B, b);

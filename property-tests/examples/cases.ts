@@ -1,7 +1,7 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases, holdsInvariants } from "../index.js";
 
-fc.assert(
+await fc.assert(
   fc.property(cases(), ({ scenario, seed, plan }) => {
     const problem = holdsInvariants(scenario, seed, plan);
     if (problem !== null) throw new Error(problem);

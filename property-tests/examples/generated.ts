@@ -1,5 +1,5 @@
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cluster } from "../../check/index.js";
 import { checkClusters, faultPlans } from "../index.js";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cluster, defineDaemon, unique } from "../../check/index.js";
 import { checkClusters, daemonRequests } from "../index.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { kernel } from "../../core/index.js";
 import { heartbeat } from "./heartbeat.js";
@@ -13,16 +13,16 @@ test("a silent peer is restarted after the timeout", () => {
   expect(effects).toEqual([{ kind: "restart-peer" }]);
 });
 
-test("one seed gives one history", () => {
-  fc.assert(
+test("one seed gives one history", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       expect(simulate(seed, kernel.MINUTE)).toEqual(simulate(seed, kernel.MINUTE));
     }),
   );
 });
 
-test("a peer is lost only after it was found", () => {
-  fc.assert(
+test("a peer is lost only after it was found", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const kinds = simulate(seed, kernel.HOUR).map((line) => line.split(".")[1]);
       const expected = kinds.map((_, i) => (i % 2 === 0 ? "peer-found" : "peer-lost"));

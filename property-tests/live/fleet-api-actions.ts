@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { V2Request } from "../../core/models/etcd/index.js";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../core/models/fleet/index.js";
 import { PREFIX } from "../../core/models/fleet/testing/registry.js";

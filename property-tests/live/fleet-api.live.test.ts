@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PREFIX, Registry } from "../../core/models/fleet/testing/registry.js";
 import { EtcdServer } from "./etcd-server.js";
@@ -31,7 +31,7 @@ describe.skipIf(skipped !== null)("the API server of fleet 1.0", () => {
     let answers = 0;
     const statuses = new Map<string, number>();
     await fc.assert(
-      fc.asyncProperty(actions, async (all) => {
+      fc.property(actions, async (all) => {
         const model = new Registry("faithful");
         await real.etcd({ op: "delete", key: PREFIX, recursive: true });
         for (const action of all) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
 import type { V2Request } from "../../core/models/etcd/index.js";
@@ -56,7 +56,7 @@ describe.skipIf(skipped !== null)("the API server of fleet 1.0 over its gRPC reg
       let answers = 0;
       const statuses = new Map<string, number>();
       await fc.assert(
-        fc.asyncProperty(actions, async (all) => {
+        fc.property(actions, async (all) => {
           const model = new ModelMux(SELF, real.address);
           const lead = async (grpc: boolean): Promise<void> => {
             const [id, publicIp] = grpc ? [SELF, real.address] : ["other", ""];

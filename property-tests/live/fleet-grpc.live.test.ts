@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
 import type { EtcdReply, V2Request } from "../../core/models/etcd/index.js";
@@ -208,7 +208,7 @@ describe.skipIf(skipped !== null)("the gRPC registry of fleet 1.0", () => {
       const { real } = over();
       const counts = new Map<string, number>();
       await fc.assert(
-        fc.asyncProperty(beginning, actions, async (before, all) => {
+        fc.property(beginning, actions, async (before, all) => {
           const model = new ModelMux(SELF, real.address);
           await etcd({ op: "delete", key: PREFIX, recursive: true });
           const write = async (requests: readonly V2Request[]): Promise<void> => {

@@ -353,7 +353,7 @@ test.runIf(NEBRASKA && PROVIDER)(
     expect(first.code).toBe(0);
     const own = await serviceForTest(at("moved"), "--api-endpoint-suffix", SUFFIX);
     const checks: [string, string | null][] = [];
-    for (const request of variedChecks(tracks, VERSIONS, 1_000)) {
+    for (const request of await variedChecks(tracks, VERSIONS, 1_000)) {
       const offer = await offerFor(nebraska.url, request, SUFFIX);
       expect(await offerFor(own.url, request, SUFFIX), request).toBe(offer);
       checks.push([request, offer]);

@@ -77,7 +77,7 @@ export async function etcdOracle(
   for (; played < operations; episode++) {
     const flavor = flavorOf(release, episode);
     const count = Math.min(EPISODE, operations - played);
-    const steps = generateSteps(seed, episode, count, flavor);
+    const steps = await generateSteps(seed, episode, count, flavor);
     const first = await replay(release, flavor, steps);
     const again = first.difference === null ? first : await replay(release, flavor, steps);
     if (first.difference !== null && again.difference === null) {

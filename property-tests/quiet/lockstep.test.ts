@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ClusterOptions, cluster } from "../../check/index.js";
 import { hashState, SECOND } from "../../core/kernel/index.js";
@@ -31,8 +31,8 @@ test("a healthy cluster is in lockstep by default, but not with a planted bug or
   expect(shareInStep(withUnits({ faults: "none", quiet_time: "simulate" }).scenario)).toBe(0);
 });
 
-test("each fault and each action meets full Raft", () => {
-  fc.assert(
+test("each fault and each action meets full Raft", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const run = simulateHosts({ scenario: withUnits({}).scenario, seed });
       const times = [...run.plan.faults, ...run.scenario.timeline].map(({ at }) => at);
@@ -45,9 +45,9 @@ test("each fault and each action meets full Raft", () => {
   );
 });
 
-test("what lockstep has committed is the same on all members, and survives the loss of all power", () => {
+test("what lockstep has committed is the same on all members, and survives the loss of all power", async () => {
   const moment = fc.integer({ min: 10 * SECOND, max: 20 * SECOND });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.constantFrom(1, 3, 5), moment, (seed, hosts, at) => {
       const run = simulateHosts({ scenario: withUnits({ hosts, faults: "none" }).scenario, seed });
       run.advance(at);

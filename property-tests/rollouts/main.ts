@@ -1,7 +1,8 @@
 import { parseArgs } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { counted } from "../../core/text/words/index.js";
 import { integer, runCommand } from "../command-line.js";
+import { runDetails } from "../run-details.js";
 import { rollouts } from "./arbitrary.js";
 import { runRollout } from "./run.js";
 import { scenarioText } from "./scenario.js";
@@ -44,7 +45,7 @@ process.exitCode = await runCommand(USAGE, readOptions, async ({ numRuns, seed, 
     console.log(`${first.invariant}: ${first.detail}\n  ${JSON.stringify(rollout)}`);
     return keepsGoing;
   });
-  const result = fc.check(property, { numRuns, seed });
+  const result = await runDetails(property, { numRuns, seed });
   for (const [key, times] of [...counts].sort())
     console.log(`${String(times).padStart(6)}  ${key}`);
   for (const rollout of result.counterexample ?? []) {

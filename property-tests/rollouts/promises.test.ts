@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { rolloutDriver } from "../../core/operate/rollout/index.js";
@@ -20,8 +20,8 @@ beforeAll(() => {
 
 // They would catch a lagging member that counts as a voter, no survey after the hooks, a failure that the next run
 // forgets, and a way back that one host halts.
-test.each(Object.entries(FAMILIES))("a rollout keeps its promises if %s", (_, rollouts) => {
-  fc.assert(
+test.each(Object.entries(FAMILIES))("a rollout keeps its promises if %s", async (_, rollouts) => {
+  await fc.assert(
     fc.property(rollouts, (rollout) => {
       expect(runRollout(rollout).violations).toEqual([]);
     }),

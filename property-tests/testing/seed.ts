@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runs } from "../../core/kernel/testing/sample.js";
 
 const asked = process.env.ORRERY_TEST_SEED;

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "./queue.js";
 
-test("events come out by time, and within one instant in the order they went in", () => {
-  fc.assert(
+test("events come out by time, and within one instant in the order they went in", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 300 }), (times) => {
       const queue = new EventQueue(2);
       const label = new Map<number, number>();
@@ -20,8 +20,8 @@ test("events come out by time, and within one instant in the order they went in"
   );
 });
 
-test("slots are reused, and never while their event waits", () => {
-  fc.assert(
+test("slots are reused, and never while their event waits", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.nat(9)), { maxLength: 400 }), (operations) => {
       const queue = new EventQueue(1);
       const live = new Set<number>();
@@ -40,9 +40,9 @@ test("slots are reused, and never while their event waits", () => {
   );
 });
 
-test("the order holds while events come and go, also when many precede the heap", () => {
+test("the order holds while events come and go, also when many precede the heap", async () => {
   const operations = fc.array(fc.option(fc.nat(6)), { maxLength: 400, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(operations, fc.integer({ min: -1, max: 1 }), (offsets, trend) => {
       const queue = new EventQueue(1);
       const waiting: { time: number; slot: number }[] = [];

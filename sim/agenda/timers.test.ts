@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type TimerSlot, Timers } from "./timers.js";
 
@@ -7,12 +7,12 @@ interface Armed {
   readonly generation: number;
 }
 
-test("of all the times a timer was armed only the last one counts, and none after a cancel", () => {
+test("of all the times a timer was armed only the last one counts, and none after a cancel", async () => {
   // Slots of the host's own timers are dropped when done: an old event must not pass for a new one.
   const owner = fc.constantFrom("host" as const, "etcd" as const);
   const name = fc.constantFrom("a", "b");
   const action = fc.constantFrom("arm", "cancel", "fire", "power-loss");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(action, owner, name)), (actions) => {
       const timers = new Timers();
       const events: (Armed & { readonly id: string })[] = [];

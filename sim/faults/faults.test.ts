@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import {
@@ -48,8 +48,8 @@ const setting = fc.record({
   seed: fc.maxSafeInteger(),
 });
 
-test("a drawn plan keeps to its budget's kinds, counts, window, durations and targets", () => {
-  fc.assert(
+test("a drawn plan keeps to its budget's kinds, counts, window, durations and targets", async () => {
+  await fc.assert(
     fc.property(setting, ({ members, keep, seed }) => {
       const scenario = scenarioWith(members, keep);
       if (scenario.faults.kind !== "budget") throw new Error("no budget");
@@ -76,8 +76,8 @@ test("a drawn plan keeps to its budget's kinds, counts, window, durations and ta
   );
 });
 
-test("at no moment does a drawn plan take more members than a minority (else a lost quorum is no news)", () => {
-  fc.assert(
+test("at no moment does a drawn plan take more members than a minority (else a lost quorum is no news)", async () => {
+  await fc.assert(
     fc.property(setting, fc.boolean(), ({ members, seed }, roomy) => {
       const drawn = scenarioWith(members, "quorum");
       if (drawn.faults.kind !== "budget") throw new Error("no budget");
@@ -191,11 +191,11 @@ test("a window too short for a fault draws none of it", () => {
   expect(plan.faults.some((fault) => fault.kind === "crash")).toBe(false);
 });
 
-test("ids are written short and read back", () => {
+test("ids are written short and read back", async () => {
   expect(writeFaultIds([12, 3, 7])).toBe("3,7,12");
   expect(writeFaultIds([0, 1, 2, 3, 9, 10])).toBe("0-3,9,10");
   expect(writeFaultIds([])).toBe("none");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(200)), (ids) => {
       const sorted = [...ids].sort((left, right) => left - right);
       expect(readFaultIds(writeFaultIds(ids))).toMatchObject({ ok: true, value: sorted });
@@ -220,8 +220,8 @@ test("keeping faults keeps them as they were, ids and all; a fault that is not t
   expect(keepFaults(plan, [999])).toMatchObject({ ok: false, diagnostics: [{ code: "E_FLAG" }] });
 });
 
-test("any plan is one line in the words of a scenario, and reads back the same", () => {
-  fc.assert(
+test("any plan is one line in the words of a scenario, and reads back the same", async () => {
+  await fc.assert(
     fc.property(setting, ({ members, keep, seed }) => {
       const scenario = scenarioWith(members, keep);
       const plan = drawFaultPlan(scenario, seed);
@@ -265,26 +265,30 @@ function needs(plan: FaultPlan, ids: readonly number[], duration: number) {
 
 test("shrinking finds exactly the faults that are needed, and keeps failing all the way", async () => {
   await fc.assert(
-    fc.asyncProperty(setting, fc.infiniteStream(fc.nat(1_000)), async ({ seed }, picks) => {
-      const plan = drawFaultPlan(scenarioWith(7, "nothing"), seed);
-      const wanted = plan.faults
-        .filter(() => (picks.next().value ?? 0) < 250)
-        .map((fault) => fault.id)
-        .sort((left, right) => left - right);
-      const fails = needs(plan, wanted, 4_000_000);
-      const settled: boolean[] = [];
-      const shrunk = await shrinkFaultPlan(plan, fails, {
-        runsMax: 100_000,
-        onSmaller: (smaller) => settled.push(fails(smaller)),
-      });
-      expect(settled.every((each) => each)).toBe(true);
-      expect(fails(shrunk.plan)).toBe(true);
-      expect(shrunk.plan.faults.map((f) => f.id).sort((l, r) => l - r)).toEqual(wanted);
-      expect(shrunk.plan.faults.every((fault) => fault.duration < 8_000_000)).toBe(true);
-      expect(shrunk.minimal).toBe(true);
-      expect(shrunk.faultsAfter).toBe(wanted.length);
-      expect(shrunk.durationAfter).toBeLessThanOrEqual(shrunk.durationBefore);
-    }),
+    fc.property(
+      setting,
+      fc.iterator(fc.nat(1_000), { minLength: Number.POSITIVE_INFINITY }),
+      async ({ seed }, picks) => {
+        const plan = drawFaultPlan(scenarioWith(7, "nothing"), seed);
+        const wanted = plan.faults
+          .filter(() => (picks.next().value ?? 0) < 250)
+          .map((fault) => fault.id)
+          .sort((left, right) => left - right);
+        const fails = needs(plan, wanted, 4_000_000);
+        const settled: boolean[] = [];
+        const shrunk = await shrinkFaultPlan(plan, fails, {
+          runsMax: 100_000,
+          onSmaller: (smaller) => settled.push(fails(smaller)),
+        });
+        expect(settled.every((each) => each)).toBe(true);
+        expect(fails(shrunk.plan)).toBe(true);
+        expect(shrunk.plan.faults.map((f) => f.id).sort((l, r) => l - r)).toEqual(wanted);
+        expect(shrunk.plan.faults.every((fault) => fault.duration < 8_000_000)).toBe(true);
+        expect(shrunk.minimal).toBe(true);
+        expect(shrunk.faultsAfter).toBe(wanted.length);
+        expect(shrunk.durationAfter).toBeLessThanOrEqual(shrunk.durationBefore);
+      },
+    ),
     { numRuns: runs(40) },
   );
 });

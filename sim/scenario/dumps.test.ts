@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { scratch } from "../../bin/testing/program.js";
@@ -14,9 +14,9 @@ const listOf = (items: unknown[]) => ({
 });
 const yamlOf = (value: object) => stringify(value, { indentSeq: false, version: "1.1" });
 
-test("the items of JSON are found, whatever their strings contain", () => {
+test("the items of JSON are found, whatever their strings contain", async () => {
   const item = fc.dictionary(fc.string({ unit: fc.constantFrom(...'{}[]"\\a') }), fc.jsonValue());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item), fc.constantFrom(0, 4), (items, indent) => {
       const text = JSON.stringify(listOf(items), null, indent);
       const slices = readDump(text)?.items.map(({ start, end }) =>

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DIAGNOSTIC_CODES } from "../../core/kernel/diagnostic.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
@@ -78,8 +78,8 @@ const edit = fc.record({
   ),
 });
 
-test("a good scenario with anything changed is a scenario or a list of problems, never an exception", () => {
-  fc.assert(
+test("a good scenario with anything changed is a scenario or a list of problems, never an exception", async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...GOOD),
       fc.array(edit, { minLength: 1, maxLength: 4 }),
@@ -139,7 +139,7 @@ test("any value in the place of any other is a problem with a place, or fine", a
   const mutant = fc
     .constantFrom(...trees)
     .chain((tree) => fc.tuple(fc.constant(tree), fc.constantFrom(...places(tree)), odd));
-  fc.assert(
+  await fc.assert(
     fc.property(mutant, ([tree, path, value]) => {
       const text = JSON.stringify(put(tree, path, value), null, 1);
       mustAnswer(parseScenario(text, { file: "fuzz.yaml" }), lineCount(text));
@@ -148,15 +148,15 @@ test("any value in the place of any other is a problem with a place, or fine", a
   );
 });
 
-test("any bytes are answered", () => {
-  fc.assert(
+test("any bytes are answered", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
       mustAnswer(parse(bytes), bytes.length + 1);
     }),
     { numRuns: runs(300) },
   );
   const start = new TextEncoder().encode(SMALL);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(start.length - 1), fc.nat(255), (at, byte) => {
       const bytes = start.slice();
       bytes[at] = byte;

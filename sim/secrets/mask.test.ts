@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { withoutSecrets } from "./mask.js";
 
@@ -151,12 +151,12 @@ test.each([
   ["kubeadm", "abc123.0123456789abcdef"],
 ])("a token of %s is found by its shape", (_, token) => expectMasked(`got «${token}» back`));
 
-test("a password of any signs is gone from what Node prints, at any depth of JSON", () => {
+test("a password of any signs is gone from what Node prints, at any depth of JSON", async () => {
   const signs = fc.string({ unit: fc.constantFrom(..."ab1 '\"`\\$&:=({"), maxLength: 8 });
   // A quote before a space or a bracket would be the end of a value whose printer escapes nothing.
   const passwords = signs.map((text) => `Zq7${text.replace(/(['"`\\])(?![a-z])/g, "$1a")}Xw9`);
   const printers = fc.constantFrom<(value: object) => string>(inspect, JSON.stringify);
-  fc.assert(
+  await fc.assert(
     fc.property(passwords, printers, fc.nat(2), (password, print, depth) => {
       let text = print({ password, zone: "west" });
       for (let i = 0; i < depth; i++) text = JSON.stringify({ message: text });

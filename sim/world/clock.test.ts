@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Clock } from "./index.js";
 
@@ -13,8 +13,8 @@ test("a clock starts ahead by its offset and gains its drift each second", () =>
   expect(new Clock(0, 0, -100).read(10 * SECOND)).toBe(10 * SECOND - 1_000);
 });
 
-test("a timer's time in truth is the least in which the clock has advanced by its delay", () => {
-  fc.assert(
+test("a timer's time in truth is the least in which the clock has advanced by its delay", async () => {
+  await fc.assert(
     fc.property(ppm, fc.nat(3_600 * SECOND), (drift, delay) => {
       const clock = new Clock(0, 0, drift);
       const truth = clock.trueDelay(delay);
@@ -24,8 +24,8 @@ test("a timer's time in truth is the least in which the clock has advanced by it
   );
 });
 
-test("a step back takes a step away, and timers run at the same rate meanwhile", () => {
-  fc.assert(
+test("a step back takes a step away, and timers run at the same rate meanwhile", async () => {
+  await fc.assert(
     fc.property(ppm, time, time, fc.integer({ min: -SECOND, max: SECOND }), (drift, a, b, by) => {
       const clock = new Clock(0, 0, drift);
       const plain = new Clock(0, 0, drift);
@@ -49,8 +49,8 @@ test("a drift that ends leaves what was gained and the rate as it was", () => {
   expect(clock.read(20 * SECOND)).toBe(20 * SECOND + 500 + 2_500);
 });
 
-test("without a step a clock never goes back, whatever its drift", () => {
-  fc.assert(
+test("without a step a clock never goes back, whatever its drift", async () => {
+  await fc.assert(
     fc.property(ppm, ppm, time, fc.nat(10), (drift, more, at, later) => {
       const clock = new Clock(0, 0, drift);
       const before = clock.read(at);

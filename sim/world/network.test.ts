@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createGenerator } from "../../core/kernel/index.js";
 import type { LinkDisturbance } from "../scenario/index.js";
@@ -36,8 +36,8 @@ function arrivals(net: Network, count: number, bytes = 100): (number | null)[] {
 const isAscending = (times: readonly (number | null)[]) =>
   times.every((time, i) => i === 0 || (time ?? 0) >= (times[i - 1] ?? 0));
 
-test("a link keeps the order of its packets and each within its latency, unless one holds it up", () => {
-  fc.assert(
+test("a link keeps the order of its packets and each within its latency, unless one holds it up", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const times = arrivals(network({}, seed), 50);
       expect(isAscending(times)).toBe(true);

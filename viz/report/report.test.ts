@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type LogHeader, type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
@@ -36,7 +36,7 @@ test("the first screen fits a terminal, and keeps the verdicts and the commands"
   expect(lines.at(-1)).toBe("why  orrery explain run.orlog");
 });
 
-test("no line of a report is longer than 100 columns, whatever the log holds", () => {
+test("no line of a report is longer than 100 columns, whatever the log holds", async () => {
   // Would have caught a table whose last column is free text, such as a fault's description.
   const option = fc.record({
     seed: fc.nat(),
@@ -45,7 +45,7 @@ test("no line of a report is longer than 100 columns, whatever the log holds", (
     rollout: fc.boolean(),
     violation: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(option, (options) => {
       const text = formatReport(reportOf(timelineOf(options), { path: "x".repeat(40) }), {
         colour: false,

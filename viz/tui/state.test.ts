@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HOUR } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
@@ -81,10 +81,10 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   }),
 );
 
-test("whatever is pressed, the state stays within the log and the screen stays whole", () => {
+test("whatever is pressed, the state stays within the log and the screen stays whole", async () => {
   // Would have caught a cursor past the end, a fractional clock, a line one cell too long (which
   // wraps and breaks every line below), and a panel that overflows at some size.
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(action, { maxLength: 40 }),
       fc.integer({ min: 20, max: 230 }),
@@ -109,8 +109,8 @@ test("whatever is pressed, the state stays within the log and the screen stays w
   );
 });
 
-test("playing for a time shows what happened up to that time, at any speed", () => {
-  fc.assert(
+test("playing for a time shows what happened up to that time, at any speed", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1_000, max: 300_000 }), { minLength: 1, maxLength: 30 }),
       fc.integer({ min: 0, max: 8 }),
@@ -201,10 +201,10 @@ test("a filter that would never end is removed, and says so (the screen used to 
   expect(one.matches.all).toBe(true);
 });
 
-test("a filter finds the same whether the log was read so far or not", () => {
+test("a filter finds the same whether the log was read so far or not", async () => {
   // Would have caught an off-by-one where the part already read meets the part read on demand.
   const filters = ["fleet", "!systemd", "host:^a1$", "kind:^etcd !leader", "nothing-has-this", ""];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...filters),
       fc.nat(900),
@@ -229,10 +229,10 @@ test("a filter finds the same whether the log was read so far or not", () => {
   );
 });
 
-test("cells are counted as terminals count them, and a cut never splits a wide character", () => {
+test("cells are counted as terminals count them, and a cut never splits a wide character", async () => {
   expect(widthOf("日本 ab")).toBe(7);
   expect(toWidth("日本語", 4)).toBe("日… ");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), fc.integer({ min: 1, max: 40 }), (text, width) => {
       expect(widthOf(toWidth(text, width))).toBe(width);
       expect(widthOf(textOfLine(lineOf([span(text), span(text, "bad")], width)))).toBe(width);
@@ -247,9 +247,9 @@ test("without colour nothing but bold and inverse is written", () => {
   for (const code of codes) expect(["\u001b[0m", "\u001b[1m", "\u001b[7m"]).toContain(code);
 });
 
-test("rows are shared out completely, and a minimum is only cut for want of rows", () => {
+test("rows are shared out completely, and a minimum is only cut for want of rows", async () => {
   const claim = fc.record({ min: fc.nat(8), want: fc.nat(60), weight: fc.nat(4) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(80), fc.array(claim, { maxLength: 5 }), (rows, claims) => {
       const shares = allot(rows, claims);
       const wanted = claims.reduce((sum, one) => sum + one.want, 0);

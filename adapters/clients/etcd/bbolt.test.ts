@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import type { BackendBucket } from "../../../core/models/etcd/index.js";
@@ -30,8 +30,8 @@ function latin1(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("latin1");
 }
 
-test("buckets come out of a file as they went in, whatever their rows hold", () => {
-  fc.assert(
+test("buckets come out of a file as they went in, whatever their rows hold", async () => {
+  await fc.assert(
     fc.property(rows, rows, (one, two) => {
       const buckets: BackendBucket[] = [
         { name: "empty", rows: [] },

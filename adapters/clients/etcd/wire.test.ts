@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import type {
@@ -311,8 +311,8 @@ function throughResponse(path: string, message: Wire): Wire {
 }
 
 describe("messages of etcd's protos", () => {
-  test("every request comes back from its bytes as it was", () => {
-    fc.assert(
+  test("every request comes back from its bytes as it was", async () => {
+    await fc.assert(
       fc.property(request, (asked) => {
         const path = pathOf(asked.op);
         expect(callAt(path)).toBe(asked.op);
@@ -322,8 +322,8 @@ describe("messages of etcd's protos", () => {
     );
   });
 
-  test("every answer comes back from its bytes as it was, with its header", () => {
-    fc.assert(
+  test("every answer comes back from its bytes as it was, with its header", async () => {
+    await fc.assert(
       fc.property(header, result, (head, value) => {
         const path = pathOf(value.op);
         const message = throughResponse(path, writeResult(value.op, head, value));
@@ -333,7 +333,7 @@ describe("messages of etcd's protos", () => {
     );
   });
 
-  test("a stream of watches says the same on both sides", () => {
+  test("a stream of watches says the same on both sides", async () => {
     const said: fc.Arbitrary<WatchMessage> = fc.oneof(
       fc.record(
         {
@@ -369,7 +369,7 @@ describe("messages of etcd's protos", () => {
         { maxLength: 3 },
       ),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(said, header, heard, (message, head, response) => {
         const asked = throughRequest(WATCH_PATH, watchRequestMessage(message));
         expect(readWatchRequest(asked)).toEqual(message);
@@ -379,7 +379,7 @@ describe("messages of etcd's protos", () => {
     );
   });
 
-  test("bytes that no client of etcd would send are refused or read, and break nothing", () => {
+  test("bytes that no client of etcd would send are refused or read, and break nothing", async () => {
     const junk = fc.uint8Array({ maxLength: 60 }).map((bytes) => Buffer.from(bytes));
     // Valid messages with a byte changed or cut reach deeper than noise does.
     const spoilt = fc
@@ -393,7 +393,7 @@ describe("messages of etcd's protos", () => {
         return buffer;
       });
     const paths = [...etcdMethods().keys()];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(junk, spoilt), fc.constantFrom(...paths), (buffer, path) => {
         const method = etcdMethods().get(path);
         let message: unknown = null;

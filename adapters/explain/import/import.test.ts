@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { crc32, deflateRawSync, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { pack } from "tar-stream";
 import { afterAll, expect, test } from "vitest";
 import { importLogs } from "./import.js";
@@ -226,7 +226,7 @@ test("an archive beyond a limit is refused", async () => {
   }
 });
 
-test("the index of literals finds the row that trying each in turn finds", () => {
+test("the index of literals finds the row that trying each in turn finds", async () => {
   const parts = [
     "abcd",
     "Abcde",
@@ -248,7 +248,7 @@ test("the index of literals finds the row that trying each in turn finds", () =>
   const text = fc.array(fc.constantFrom("abcd", "Abcde", "wxyz", "x", "a.cd", "abbcd", "e"), {
     maxLength: 4,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pattern, { maxLength: 12 }), text, (patterns, words) => {
       const messages = patterns.map(([source, flags]) => ({
         match: new RegExp(source.join(""), flags),

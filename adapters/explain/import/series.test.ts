@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -49,7 +49,7 @@ function answerTo(journal: string, factsMax: number) {
   return { assumed: header.origin.assumed.join(), answer: [said, rootCause.kind, rootCause.hosts] };
 }
 
-test("thinning the facts of a large log changes no answer", () => {
+test("thinning the facts of a large log changes no answer", async () => {
   const floods = fc.uniqueArray(flood, { minLength: 1, selector: ({ texts }) => texts });
   const property = fc.property(floods, incident, (all, one) => {
     const events = all.flatMap(({ texts, from, pause, times }) =>
@@ -67,5 +67,5 @@ test("thinning the facts of a large log changes no answer", () => {
     expect(thinned.assumed).toContain("facts that repeat");
     expect(thinned.answer).toEqual(whole.answer);
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import {
   LOG_VERSION,
@@ -355,7 +355,7 @@ test("damage is found where it is, with everything before it read", () => {
   });
 });
 
-test("random bytes and random changes are answered, never thrown", () => {
+test("random bytes and random changes are answered, never thrown", async () => {
   writeLog(at("good"), 20);
   const good = readFileSync(at("good"));
   const change = fc.record({
@@ -371,7 +371,7 @@ test("random bytes and random changes are answered, never thrown", () => {
       return bytes;
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(files, (bytes) => {
       writeFileSync(at(), bytes);
       const opened = openLog(at());

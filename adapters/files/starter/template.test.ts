@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseScenario } from "../../../sim/index.js";
 import { lintText } from "../../../sim/lint/index.js";
@@ -17,8 +17,8 @@ const answers = fc
   })
   .filter(({ hosts, members }) => members <= hosts);
 
-test("whatever the answers, the scenario is valid and lint finds nothing in it", () => {
-  fc.assert(
+test("whatever the answers, the scenario is valid and lint finds nothing in it", async () => {
+  await fc.assert(
     fc.property(answers, fc.option(fc.constant("schema.json")), (drawn, schema) => {
       const text = scenarioText("cluster", drawn, { file: "cluster.yaml", schema });
       const parsed = parseScenario(text, { file: "cluster.yaml" });

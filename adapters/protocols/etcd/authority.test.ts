@@ -1,6 +1,6 @@
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import { connect, createServer as createTcp } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import { AuthorityRewriter, headerField } from "./authority.js";
@@ -104,9 +104,9 @@ test("each request gets the added field, padded or not, and later ones still ref
   expect(rewriter.pass(Buffer.concat(given))).toEqual(Buffer.concat(expected));
 });
 
-test("nothing but the slashes of an authority changes, however the bytes come", () => {
+test("nothing but the slashes of an authority changes, however the bytes come", async () => {
   const character = fc.constantFrom(...Object.keys(CODES));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ unit: character, maxLength: 60 }),
       fc.string({ unit: character, maxLength: 60 }),
@@ -137,8 +137,8 @@ test("nothing but the slashes of an authority changes, however the bytes come", 
   );
 });
 
-test("bytes that are no HTTP/2 pass or wait, and none are lost or made up", () => {
-  fc.assert(
+test("bytes that are no HTTP/2 pass or wait, and none are lost or made up", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       const rewriter = new AuthorityRewriter();
       const given = Buffer.concat([PREFACE.subarray(0, 24), Buffer.from(bytes)]);

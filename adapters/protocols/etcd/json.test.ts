@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { toBytes } from "../../../core/text/go/index.js";
 import { etcdMethods, methodTypes } from "../../clients/etcd/index.js";
@@ -61,9 +61,9 @@ test("what etcd's gateway refuses is refused in its words", () => {
   }
 });
 
-test("any JSON is a message of any method, or refused", () => {
+test("any JSON is a message of any method, or refused", async () => {
   const types = [...etcdMethods().keys()].map((path) => methodTypes(path)?.request ?? "");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom(...types), (json, type) => {
       try {
         expect(isWire(fromJson(parseJson(toBytes(JSON.stringify(json))), type))).toBe(true);
@@ -74,7 +74,7 @@ test("any JSON is a message of any method, or refused", () => {
   );
 });
 
-test("a message that has been through JSON is the message that it was", () => {
+test("a message that has been through JSON is the message that it was", async () => {
   const bytes = fc.uint8Array({ maxLength: 8 }).map((one) => Buffer.from(one));
   const long = fc.bigInt({ min: -(1n << 63n), max: (1n << 63n) - 1n }).map(String);
   const message = fc.record({
@@ -83,16 +83,16 @@ test("a message that has been through JSON is the message that it was", () => {
     sort_order: fc.constantFrom("ASCEND", "DESCEND"),
     serializable: fc.constant(true),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(message, (given) => {
       expect(fromJson(parseJson(JSON.stringify(toJson(given, RANGE))), RANGE)).toEqual(given);
     }),
   );
 });
 
-test("objects that come one after the other are told apart, however they are cut", () => {
+test("objects that come one after the other are told apart, however they are cut", async () => {
   const objects = fc.array(fc.dictionary(fc.string(), fc.jsonValue()), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(objects, fc.array(fc.integer({ min: 1, max: 9 })), (given, cuts) => {
       const text = Buffer.from(given.map((one) => JSON.stringify(one)).join(" \n")).toString(
         "latin1",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cleanPath, escapePath, readTarget } from "./target.js";
 
@@ -14,11 +14,11 @@ test("targets are read as by Go's server", () => {
   expect(readTarget("/x?a=b&c")).toEqual({ path: "/x", query: "a=b&c", host: null });
 });
 
-test("a path with dots or repeated slashes is redirected once, to a clean one", () => {
+test("a path with dots or repeated slashes is redirected once, to a clean one", async () => {
   expect(cleanPath("//")).toBe("/");
   expect(cleanPath("/v2/keys/../version/")).toBe("/v2/version/");
   expect(cleanPath("/v2/keys")).toBeNull();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom("/", ".", "..", "a", "%", " ")), (parts) => {
       const clean = cleanPath(`/${parts.join("")}`);
       if (clean === null) return;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import {
   type HostRow,
@@ -148,7 +148,7 @@ async function decisionsOfReal({ scenario, arrivals }: Served, until: Micros): P
 // Catches a simulated service that lacks ticks, or any rule of the real one.
 test("the simulated service and the real one decide alike", async () => {
   const moves = fc.array(fc.tuple(move, fc.constantFrom(0, 5, 40, 150)), { maxLength: 8 });
-  const property = fc.asyncProperty(fc.nat(), publication, moves, async (seed, first, rest) => {
+  const property = fc.property(fc.nat(), publication, moves, async (seed, first, rest) => {
     const served = serve(SCENARIO, { seed });
     // No change comes at the very instant of a tick.
     served.wait(2.1);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { APP_ID as appId } from "../../../core/host/index.js";
 import { MINUTE } from "../../../core/kernel/index.js";
@@ -116,7 +116,7 @@ const move = fc.oneof(
 // Catches a change or a view that touches the simulation without a record, and an order that the checks don't know.
 test("whatever an operator does, the checks hold and the log gives the same run", async () => {
   const moves = fc.array(fc.tuple(move, fc.nat(4)), { maxLength: 20, size: "max" });
-  const property = fc.asyncProperty(moves, async (all) => {
+  const property = fc.property(moves, async (all) => {
     const served = serve(small());
     await served.add("mine", "4.0.0");
     for (const [next, pause] of all) {

@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
 import { DAY, MINUTE, stepInPlace } from "../../../core/kernel/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
@@ -78,7 +78,7 @@ function expectVerified(folder: DataFolder) {
   }
 }
 
-test("a service that is restored from a snapshot goes on like one that never stopped", () => {
+test("a service that is restored from a snapshot goes on like one that never stopped", async () => {
   const folder = newFolder();
   mkdirSync(join(folder.path, "snapshots"));
   const property = fc.property(course, fc.nat(), (steps, cut) => {
@@ -96,7 +96,7 @@ test("a service that is restored from a snapshot goes on like one that never sto
     }
     expect(bytesOf(restored).toString()).toBe(bytesOf(state).toString());
   });
-  fc.assert(property, { numRuns: runs(200) });
+  await fc.assert(property, { numRuns: runs(200) });
 });
 
 test("a log that is cut anywhere is continued, and can still be verified", async () => {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { onTestFinished } from "vitest";
 import { FLATCAR_APP_ID } from "../../../core/operate/update-server/index.js";
 import { send } from "../../protocols/web/testing/client.js";
@@ -79,11 +79,11 @@ export const servingFiles = (files: Files): ReturnType<typeof listening> =>
   });
 
 /** Returns first checks of different hosts. @param tracks - by the id of the application, as hosts write it */
-export function variedChecks(
+export async function variedChecks(
   tracks: Readonly<Record<string, readonly string[]>>,
   versions: readonly string[],
   count: number,
-): string[] {
+): Promise<string[]> {
   const places = Object.entries(tracks).flatMap(([app, all]) =>
     all.map((track) => ({ app, track })),
   );
@@ -97,14 +97,13 @@ export function variedChecks(
       '<ping active="1"></ping><event eventtype="3" eventresult="2" previousversion=""></event>',
     ),
   });
-  return fc
-    .sample(host, { numRuns: count, unbiased: true })
-    .map(
-      ({ place, version, board, arch, more }, index) =>
-        `<request protocol="3.0" version="update_engine-0.4.10"><os platform="CoreOS" arch="${arch}"></os>` +
-        `<app appid="${place.app}" version="${version}" track="${place.track}" board="${board}" machineid="host-${index}" bootid="{1}">` +
-        `<updatecheck></updatecheck>${more}</app></request>`,
-    );
+  const hosts = await fc.sample(fc.noBias(host), { numRuns: count });
+  return hosts.map(
+    ({ place, version, board, arch, more }, index) =>
+      `<request protocol="3.0" version="update_engine-0.4.10"><os platform="CoreOS" arch="${arch}"></os>` +
+      `<app appid="${place.app}" version="${version}" track="${place.track}" board="${board}" machineid="host-${index}" bootid="{1}">` +
+      `<updatecheck></updatecheck>${more}</app></request>`,
+  );
 }
 
 /** Returns the whole `<updatecheck>` of a reply if it has an offer. */

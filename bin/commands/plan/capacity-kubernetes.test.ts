@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CapacityForecast } from "../../../core/operate/capacity/index.js";
 import { budget, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
@@ -165,7 +165,7 @@ test("the lower bound is never above the hosts that are enough", async () => {
     metadata,
     spec: { drivers: [{ name: "disk", allocatable: { count: 3 } }] },
   }));
-  const property = fc.asyncProperty(fc.array(pod, { minLength: 1 }), async (all) => {
+  const property = fc.property(fc.array(pod, { minLength: 1 }), async (all) => {
     const items = all.map(({ cpu, node }, i): Item[] => {
       const name = `app${i}`;
       const volumes = [{ persistentVolumeClaim: { claimName: name } }];

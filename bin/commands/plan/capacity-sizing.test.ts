@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { CapacityForecast } from "../../../core/operate/capacity/index.js";
 import { budget, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
@@ -118,7 +118,7 @@ test("the hosts of a table can be changed and lost too", async () => {
 
 test("the room after a loss is that of the cluster without the host", async () => {
   const places = fc.shuffledSubarray([1, 1, 1, 2, 2, 2, 3, 3, 3], { minLength: 1 });
-  const property = fc.asyncProperty(places, async (on) => {
+  const property = fc.property(places, async (on) => {
     const items = list(...hosts(), ...pods("web", on, {}, cores(1)));
     const { losses } = await json("--fit cpu=1 --lose host", items);
     const { fit } = await json("--fit cpu=1 --without n1", items);

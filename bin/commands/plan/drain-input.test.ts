@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { refusal, serveCluster } from "../../../adapters/clients/kubernetes/testing/stand-in.js";
 import {
@@ -54,33 +54,30 @@ test.each([0, 70_000, 1_100_000])(
     });
     const padded = (items: Item[]): Item[] =>
       items.map((item) => ({ ...item, padding: "x".repeat(bytes / items.length) }));
-    const property = fc.asyncProperty(
-      fc.array(app, { minLength: 1, maxLength: 3 }),
-      async (apps) => {
-        const running = apps.flatMap(({ on }, i) => pods(`app${i}`, on));
-        const budgets = apps.map(({ minAvailable }, i) => budget(`app${i}`, { minAvailable }));
-        const all = [nodes(3), running, budgets].flatMap(padded);
-        const lists = ["Node", "Pod", BUDGET].map((kind) => typed(kind, all));
-        const kindLast = lists.map(({ items, kind }) => JSON.stringify({ items, kind })).join("\n");
-        const expected = await plan("drain --json", { "all.json": list(...all) });
-        expect(JSON.parse(expected.text)).toMatchObject({
-          pods: running.length,
-          budgets: budgets.length,
-        });
-        for (const files of [
-          Object.fromEntries(lists.map((each) => [`${each.kind}.json`, each])),
-          { "sorted.json": kindLast },
-          { "nested.json": list(...lists) },
-          { ...dump(all), "more.json": typed(BUDGET, all) },
-          { "dump.txt": printedDump(all, 4), "more.json": typed(BUDGET, all) },
-          { "dump.yaml": printedDump(all, 4, documents), "more.json": typed(BUDGET, all) },
-          { "all.yaml": documents(...all) },
-          { "lists.yaml": documents(...lists) },
-        ]) {
-          expect(await plan("drain --json", files), Object.keys(files).join()).toEqual(expected);
-        }
-      },
-    );
+    const property = fc.property(fc.array(app, { minLength: 1, maxLength: 3 }), async (apps) => {
+      const running = apps.flatMap(({ on }, i) => pods(`app${i}`, on));
+      const budgets = apps.map(({ minAvailable }, i) => budget(`app${i}`, { minAvailable }));
+      const all = [nodes(3), running, budgets].flatMap(padded);
+      const lists = ["Node", "Pod", BUDGET].map((kind) => typed(kind, all));
+      const kindLast = lists.map(({ items, kind }) => JSON.stringify({ items, kind })).join("\n");
+      const expected = await plan("drain --json", { "all.json": list(...all) });
+      expect(JSON.parse(expected.text)).toMatchObject({
+        pods: running.length,
+        budgets: budgets.length,
+      });
+      for (const files of [
+        Object.fromEntries(lists.map((each) => [`${each.kind}.json`, each])),
+        { "sorted.json": kindLast },
+        { "nested.json": list(...lists) },
+        { ...dump(all), "more.json": typed(BUDGET, all) },
+        { "dump.txt": printedDump(all, 4), "more.json": typed(BUDGET, all) },
+        { "dump.yaml": printedDump(all, 4, documents), "more.json": typed(BUDGET, all) },
+        { "all.yaml": documents(...all) },
+        { "lists.yaml": documents(...lists) },
+      ]) {
+        expect(await plan("drain --json", files), Object.keys(files).join()).toEqual(expected);
+      }
+    });
     return fc.assert(property, { numRuns: bytes > 1e6 ? 2 : 10 });
   },
 );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import { inProcess } from "../../testing/in-process.js";
@@ -124,7 +124,7 @@ const config = fc
 
 // A fraction in Zincati's wariness once ended a run with a stack trace, when the log hashed the host's state.
 test("a valid config passes lint, and its run through an update ends with a verdict", async () => {
-  const property = fc.asyncProperty(config, async (butane) => {
+  const property = fc.property(config, async (butane) => {
     const lint = await inProcess("lint", file("host.bu", JSON.stringify(butane, null, 1)));
     expect(lint.code, lint.out + lint.err).toBe(0);
     const scenario = `orrery: 1

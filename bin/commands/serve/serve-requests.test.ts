@@ -1,5 +1,5 @@
 import { connect } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
@@ -154,7 +154,7 @@ test.each(["3.4", "3.6"])(
     });
     addresses.add(cluster.addressOf(0));
     const places = [...addresses];
-    const requests = fc.sample(request, Math.ceil(REQUESTS / 2));
+    const requests = await fc.sample(request, { numRuns: Math.ceil(REQUESTS / 2) });
     let next = 0;
     const client = async (): Promise<void> => {
       for (let at = next++; at < requests.length; at = next++) {

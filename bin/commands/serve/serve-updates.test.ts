@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
@@ -246,7 +246,7 @@ describe("the update service of a served cluster", () => {
         fetch(at(`/v1/graph?stream=stable&${escape(Buffer.from(bytes).toString("latin1"))}`)),
       (bytes) => fetch(at("/v1/pre-reboot"), { method: "POST", headers, body: Buffer.from(bytes) }),
     ];
-    const requests = fc.sample(body, REQUESTS);
+    const requests = await fc.sample(body, { numRuns: REQUESTS });
     for (let turn = 0; requests.length > 0; turn++) {
       const other = others[turn % others.length];
       const some = requests.splice(0, CLIENTS);

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { EtcdGrpcClient } from "../../../adapters/clients/etcd/testing/grpc-client.js";
 import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
@@ -200,7 +200,7 @@ describe("a served cluster", () => {
     const junk = fc.uint8Array({ maxLength: 80 }).map((bytes) => Buffer.from(bytes));
     const begun = fc.constantFrom(Buffer.alloc(0), preface, request);
     await fc.assert(
-      fc.asyncProperty(begun, junk, async (start, rest) => {
+      fc.property(begun, junk, async (start, rest) => {
         const socket: Socket = connect(port, "127.0.0.1");
         socket.on("error", () => {});
         await once(socket, "connect");

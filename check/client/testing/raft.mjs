@@ -121,8 +121,8 @@ http
 
 setInterval(
   () => {
-    if (leads) replicate();
-    else if (performance.now() - heard > 1200 + Math.random() * 2000) campaign();
+    if (leads) void replicate();
+    else if (performance.now() - heard > 1200 + Math.random() * 2000) void campaign();
   },
   450 + Math.random() * 100,
 );

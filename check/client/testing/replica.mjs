@@ -19,7 +19,7 @@ async function poll() {
   }
   setTimeout(poll, isBehind ? backoff * 1000 : 500);
 }
-if (port !== 5000 && trait !== "spare") poll();
+if (port !== 5000 && trait !== "spare") void poll();
 
 http
   .createServer(async (request, reply) => {

@@ -34,7 +34,7 @@ async function join() {
   if (response?.ok) setInterval(() => gossip.send("hello", 5000), 1000);
   else if (response === null || has("insists")) setTimeout(join, 300);
 }
-if (has("joins") && !(has("leaves") && isRestart)) join();
+if (has("joins") && !(has("leaves") && isRestart)) void join();
 
 let requests = 0;
 const server = http.createServer(async (request, reply) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { boundClaim, budget, deployment, live, node, service } from "./objects.js";
 
 const ZONE = "topology.kubernetes.io/zone";

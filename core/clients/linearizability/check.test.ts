@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../kernel/testing/sample.js";
 import type { CheckOptions } from "./check.js";
@@ -50,8 +50,10 @@ const sequential = overlapping(keyValueInput, store, 60);
 const RUNS = 700;
 
 /** Catches a prune that drops the only order, and a reused bit that merges two configurations. */
-function agreesWithBruteForce<State, Input, Output>(subject: Subject<State, Input, Output>): void {
-  fc.assert(
+async function agreesWithBruteForce<State, Input, Output>(
+  subject: Subject<State, Input, Output>,
+): Promise<void> {
+  await fc.assert(
     fc.property(anyHistory(subject, 7), (history) => {
       const expected = bruteForce(subject.model, history) ? "linearizable" : "not-linearizable";
       expect(verdict(subject.model, history)).toBe(expected);
@@ -61,28 +63,28 @@ function agreesWithBruteForce<State, Input, Output>(subject: Subject<State, Inpu
   );
 }
 
-test("small register histories have the same verdict as when every order is tried", () => {
-  agreesWithBruteForce({ model: casRegister, input: casInput, output: casOutput });
+test("small register histories have the same verdict as when every order is tried", async () => {
+  await agreesWithBruteForce({ model: casRegister, input: casInput, output: casOutput });
   const input = casInput.filter((i) => i.op !== "cas");
   const output = () => fc.record({ value: fc.option(fc.nat(2)) });
-  agreesWithBruteForce({ model: register, input, output });
+  await agreesWithBruteForce({ model: register, input, output });
 });
 
-test("small key-value histories have the same verdict as when every order is tried", () => {
-  agreesWithBruteForce({ model: keyValue, input: keyValueInput, output: keyValueOutput });
+test("small key-value histories have the same verdict as when every order is tried", async () => {
+  await agreesWithBruteForce({ model: keyValue, input: keyValueInput, output: keyValueOutput });
 });
 
-test("small etcd histories have the same verdict as when every order is tried", () => {
+test("small etcd histories have the same verdict as when every order is tried", async () => {
   for (const revision of [1, null]) {
     for (const alone of [true, false]) {
       const model = etcdModel({ revision, alone });
-      agreesWithBruteForce({ model, input: etcdRequest, output: etcdOutput });
+      await agreesWithBruteForce({ model, input: etcdRequest, output: etcdOutput });
     }
   }
 });
 
-test("a history of sequential operations stays linearizable when their times are stretched", () => {
-  fc.assert(
+test("a history of sequential operations stays linearizable when their times are stretched", async () => {
+  await fc.assert(
     fc.property(sequential, (history) => {
       expect(verdict(keyValue, history)).toBe("linearizable");
     }),
@@ -90,8 +92,8 @@ test("a history of sequential operations stays linearizable when their times are
   );
 });
 
-test("a read of a value that was never written is detected anywhere", () => {
-  fc.assert(
+test("a read of a value that was never written is detected anywhere", async () => {
+  await fc.assert(
     fc.property(sequential, fc.nat(), (history, at) => {
       const reads = history.flatMap(({ input, output }, index) =>
         input.op === "get" && output !== null ? [index] : [],
@@ -107,7 +109,7 @@ test("a read of a value that was never written is detected anywhere", () => {
   );
 });
 
-test("the verdict does not depend on the order of the operations in the history", () => {
+test("the verdict does not depend on the order of the operations in the history", async () => {
   const shuffled = anyHistory(
     { model: keyValue, input: keyValueInput, output: keyValueOutput },
     20,
@@ -117,7 +119,7 @@ test("the verdict does not depend on the order of the operations in the history"
       fc.shuffledSubarray([...history], { minLength: history.length }),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([history, other]) => {
       expect(verdict(keyValue, other)).toBe(verdict(keyValue, history));
     }),
@@ -125,7 +127,7 @@ test("the verdict does not depend on the order of the operations in the history"
   );
 });
 
-test("searches with and without lookahead have the same verdict", () => {
+test("searches with and without lookahead have the same verdict", async () => {
   const history = fc
     .tuple(overlapping(keyValueInput, store, 24), fc.nat(), keyValueOutput())
     .map(([operations, at, output]) =>
@@ -135,7 +137,7 @@ test("searches with and without lookahead have the same verdict", () => {
           : operation,
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(history, (operations) => {
       expect(verdict(keyValue, operations)).toBe(verdict(plain(keyValue), operations));
     }),
@@ -143,8 +145,8 @@ test("searches with and without lookahead have the same verdict", () => {
   );
 });
 
-test("a linearization is an order of the operations that the model accepts", () => {
-  fc.assert(
+test("a linearization is an order of the operations that the model accepts", async () => {
+  await fc.assert(
     fc.property(sequential, (history) => {
       for (const { linearization, operations } of checkLinearizable(keyValue, history).partitions) {
         const order = linearization ?? [];
@@ -213,8 +215,8 @@ test("beyond a limit the verdict is unknown, and names the limit", () => {
   expect(bounded({ shouldStop: () => ++polls > 3 })).toEqual(["unknown", "stopped"]);
 });
 
-test("no limit causes a wrong verdict", () => {
-  fc.assert(
+test("no limit causes a wrong verdict", async () => {
+  await fc.assert(
     fc.property(sequential, fc.nat(40_000), fc.nat(300), (history, memoryBytesMax, stepsMax) => {
       expect(verdict(keyValue, history, { memoryBytesMax, stepsMax })).not.toBe("not-linearizable");
     }),

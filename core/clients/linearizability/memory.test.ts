@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MemoryBudget, OutOfMemory, PairMap, TupleSet } from "./memory.js";
 
 /** Catches a tuple lost or doubled when the table grows. */
-test("a tuple set behaves like a set of texts", () => {
+test("a tuple set behaves like a set of texts", async () => {
   const tuples = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.nat(9), fc.nat(9)), {
     maxLength: 600,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(tuples, (list) => {
       const set = new TupleSet(3, new MemoryBudget(2 ** 24));
       const texts = new Set<string>();
@@ -20,9 +20,9 @@ test("a tuple set behaves like a set of texts", () => {
   );
 });
 
-test("a pair map behaves like a map of texts", () => {
+test("a pair map behaves like a map of texts", async () => {
   const pairs = fc.array(fc.tuple(fc.nat(40), fc.nat(40)), { maxLength: 600 });
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, (list) => {
       const map = new PairMap(new MemoryBudget(2 ** 24));
       const texts = new Map<string, number>();

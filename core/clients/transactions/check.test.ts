@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { findAnomaly, ISOLATIONS, type Isolation, type Step, type Transaction } from "./index.js";
 import { execute } from "./testing/store.js";
@@ -94,25 +94,29 @@ const plans = (length: number) =>
   );
 const turns = fc.array(fc.nat(11), { minLength: 1, maxLength: 200, size: "max" });
 
-test.each(ISOLATIONS)("a plain store with %s raises no alarm, also at weaker levels", (level) => {
-  fc.assert(
-    fc.property(plans(30), turns, (planned, order) => {
-      const history = execute(level, planned, order);
-      for (const each of ISOLATIONS.slice(0, ISOLATIONS.indexOf(level) + 1))
-        expect(findAnomaly(history, each)).toBeNull();
-    }),
-    { numRuns: 300 },
-  );
-});
+test.each(ISOLATIONS)(
+  "a plain store with %s raises no alarm, also at weaker levels",
+  async (level) => {
+    await fc.assert(
+      fc.property(plans(30), turns, (planned, order) => {
+        const history = execute(level, planned, order);
+        for (const each of ISOLATIONS.slice(0, ISOLATIONS.indexOf(level) + 1))
+          expect(findAnomaly(history, each)).toBeNull();
+      }),
+      { numRuns: 300 },
+    );
+  },
+);
 
 test.each<[Isolation, Isolation, string[]]>([
   ["read-committed", "snapshot-isolation", ["P2", "P4", "G-single"]],
   ["snapshot-isolation", "serializable", ["G2-item"]],
   ["serializable", "strict-serializable", ["stale-read"]],
-])("a plain store with %s is caught at %s", (level, stronger, kinds) => {
-  const found = fc
-    .sample(fc.tuple(plans(12), turns), { numRuns: 1_000, seed: 1 })
-    .map(([planned, order]) => findAnomaly(execute(level, planned, order), stronger)?.kind);
+])("a plain store with %s is caught at %s", async (level, stronger, kinds) => {
+  const cases = await fc.sample(fc.tuple(plans(12), turns), { numRuns: 1_000, seed: 1 });
+  const found = cases.map(
+    ([planned, order]) => findAnomaly(execute(level, planned, order), stronger)?.kind,
+  );
   expect(found).toEqual(expect.arrayContaining(kinds));
 });
 
@@ -132,9 +136,9 @@ function hasSerialOrder(left: Transaction[], lists: Record<string, number[]> = {
   });
 }
 
-test("if a last read shows all lists, it finds exactly the histories that have no serial order", () => {
+test("if a last read shows all lists, it finds exactly the histories that have no serial order", async () => {
   const level = fc.constantFrom<Isolation>("read-committed", "snapshot-isolation");
-  fc.assert(
+  await fc.assert(
     fc.property(level, plans(5), turns, (weak, planned, order) => {
       const sure = planned.map((plan) => ({ ...plan, isSilent: false }));
       const steps = [0, 1, 2].map((key) => ({ op: "read", key }) as const);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs, sampled } from "../../kernel/testing/sample.js";
 import { applySteps } from "./apply.js";
@@ -324,8 +324,8 @@ const anything = fc.oneof(
     ),
 );
 
-test("no text makes the reader, the validator, the substitution or the steps throw", () => {
-  fc.assert(
+test("no text makes the reader, the validator, the substitution or the steps throw", async () => {
+  await fc.assert(
     fc.property(anything, (text) => {
       for (const entry of validateCloudConfig(text).entries) {
         expect(entry.line).toBeGreaterThanOrEqual(0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, SECOND, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import { runs } from "../../kernel/testing/sample.js";
@@ -91,7 +91,7 @@ const stimulus: fc.Arbitrary<ContainerStimulus> = fc.oneof(
   }),
 );
 
-test("the engines behave the same in place and under immer, for any stimuli, and no client gets two replies", () => {
+test("the engines behave the same in place and under immer, for any stimuli, and no client gets two replies", async () => {
   const config: ContainerConfig = {
     version: [1, 12],
     liveRestore: false,
@@ -99,7 +99,7 @@ test("the engines behave the same in place and under immer, for any stimuli, and
     images: { "app:1": APP },
     seed: 7,
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stimulus, { maxLength: 40 }), (stimuli) => {
       const mutable = containerEngine.create(config);
       let frozen = containerEngine.create(config);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, type Micros, SECOND, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import {
@@ -290,7 +290,7 @@ test("a watch from an earlier index also returns hidden keys, unlike a listing",
   expect(names).toEqual([`/_etcd/registry${key(url)}/aa`]);
 });
 
-test("whatever the replies, a member behaves the same in place and under immer, and ends at most once", () => {
+test("whatever the replies, a member behaves the same in place and under immer, and ends at most once", async () => {
   const node = fc.record({
     key: fc.constantFrom("/t/_config", "/t/aa", "/t/bb", "/t/cc"),
     value: fc.constantFrom("3", "1", "0", "-1", "x", "n=http://n:1", "n=bad", ""),
@@ -317,7 +317,7 @@ test("whatever the replies, a member behaves the same in place and under immer, 
         }) as const,
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(reply, { maxLength: 20 }), (replies) => {
       const config = { url: "https://d/t", memberId: "aa", name: "n", peerUrls: ["http://n:1"] };
       const owned = discoveryClient.create(config);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../kernel/testing/sample.js";
 import type { EtcdBugs } from "./server/config.js";
@@ -119,7 +119,7 @@ function recover(cluster: TestCluster): string {
   return leaderOf(cluster) ?? leader;
 }
 
-function safety(bugs: EtcdBugs): fc.IProperty<[Action[], number]> {
+function safety(bugs: EtcdBugs): fc.Property<[Action[], number]> {
   return fc.property(
     fc.array(action, { maxLength: 80, size: "max" }),
     fc.nat(1000),
@@ -156,14 +156,14 @@ function safety(bugs: EtcdBugs): fc.IProperty<[Action[], number]> {
   );
 }
 
-test("despite crashes and partitions, members agree, terms have one leader, and no acknowledged put is lost", () => {
+test("despite crashes and partitions, members agree, terms have one leader, and no acknowledged put is lost", async () => {
   // Would have caught: answering before the entry is on a quorum's disks, entries written before the
   // snapshot they stand on, a restart that applies twice.
-  fc.assert(safety({}), { numRuns: runs(60) });
+  await fc.assert(safety({}), { numRuns: runs(60) });
 });
 
-test("the same search finds a member that acknowledges writes before they are synced", () => {
-  expect(
-    fc.check(safety({ ackBeforeSync: true }), { numRuns: 150, seed: 1, endOnFailure: true }).failed,
-  ).toBe(true);
+test("the same search finds a member that acknowledges writes before they are synced", async () => {
+  await expect(
+    fc.assert(safety({ ackBeforeSync: true }), { numRuns: 150, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(/^Property failed after/);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../kernel/testing/sample.js";
 import type { EtcdProfile } from "./api/index.js";
@@ -170,7 +170,7 @@ function check(play: Play, asked: Asked, responses: readonly Seen[]): void {
   expect(told).toEqual(isOver ? meant.slice(0, told.length) : meant);
 }
 
-function guarantees(quirks: Partial<EtcdProfile>): fc.IProperty<[Step[]]> {
+function guarantees(quirks: Partial<EtcdProfile>): fc.Property<[Step[]]> {
   return fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), (steps) => {
     const config = { version: "3.6.16", watchProgressInterval: 150_000, quirks };
     const cluster = startCluster({ names: ["a"], config });
@@ -185,15 +185,15 @@ function guarantees(quirks: Partial<EtcdProfile>): fc.IProperty<[Step[]]> {
   });
 }
 
-test("a watch of 3.6 receives every change once, in order and complete, or an error about a compaction", () => {
-  fc.assert(guarantees({}), { numRuns: runs(150) });
+test("a watch of 3.6 receives every change once, in order and complete, or an error about a compaction", async () => {
+  await fc.assert(guarantees({}), { numRuns: runs(150) });
 });
 
-test("the same search finds progress notifications that arrive before changes (#15220)", () => {
-  const found = fc.check(guarantees({ watchProgressOvertakes: true }), {
+test("the same search finds progress notifications that arrive before changes (#15220)", async () => {
+  const search = fc.assert(guarantees({ watchProgressOvertakes: true }), {
     numRuns: 150,
     seed: 1,
     endOnFailure: true,
   });
-  expect(found.failed).toBe(true);
+  await expect(search).rejects.toThrow(/^Property failed after/);
 });

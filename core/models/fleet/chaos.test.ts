@@ -86,8 +86,8 @@ function calmDown(world: FleetWorld): void {
 
 // Would catch a loop that ends without arming its timer, a pass left waiting for an answer that was
 // forgotten, a lease nobody takes, a unit file left behind.
-test("whatever happened, a healed cluster runs what the registry says and nothing else", () => {
-  fc.assert(
+test("whatever happened, a healed cluster runs what the registry says and nothing else", async () => {
+  await fc.assert(
     fc.property(story, fc.constantFrom<FleetProfile>("faithful", "fixed"), (steps, profile) => {
       const world = new FleetWorld(Array.from({ length: HOSTS }, () => ({ profile })));
       play(world, steps as Story, () => {});
@@ -134,11 +134,11 @@ function runsTwice(profile: FleetProfile, steps: Story): boolean {
 }
 
 // Would catch a fence armed from the answer to a beat instead of from its sending.
-test("profile fixed: however hosts are cut off, no unit runs twice; profile faithful: it does", () => {
+test("profile fixed: however hosts are cut off, no unit runs twice; profile faithful: it does", async () => {
   const property = (profile: FleetProfile) =>
     fc.property(outages, (steps) => !runsTwice(profile, steps as Story));
-  fc.assert(property("fixed"), { numRuns: runs(60) });
-  expect(fc.check(property("faithful"), { numRuns: 60, seed: 1, endOnFailure: true }).failed).toBe(
-    true,
-  );
+  await fc.assert(property("fixed"), { numRuns: runs(60) });
+  await expect(
+    fc.assert(property("faithful"), { numRuns: 60, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(/^Property failed after/);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type GoJson, readGoJson, toBytes } from "../../text/go/index.js";
 import { readMetadataOperations, readUnitBody } from "./api/bodies.js";
@@ -116,8 +116,8 @@ test("operations of a PATCH are read as Go reads them", () => {
   });
 });
 
-test("what JSON.stringify writes is read as it was", () => {
-  fc.assert(
+test("what JSON.stringify writes is read as it was", async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       const read = readGoJson(toBytes(text));
       if (!read.ok) throw new Error(read.error);

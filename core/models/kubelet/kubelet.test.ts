@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SECOND } from "../../kernel/index.js";
 import { createPod, type KubeletStimulus, nextDue, stepPod } from "./index.js";
@@ -334,7 +334,7 @@ const anyScript = (role: Script["role"]) =>
     }));
 
 // A stop that waits for a sidecar or a hook without a limit would hang a drain.
-test("whatever its containers do, a deleted pod only completes its sync, and is then gone within its grace period and 3 s", () => {
+test("whatever its containers do, a deleted pod only completes its sync, and is then gone within its grace period and 3 s", async () => {
   const pods = fc.record({
     first: fc.array(fc.oneof(anyScript("init"), anyScript("sidecar")), { maxLength: 3 }),
     others: fc.array(anyScript("main"), { minLength: 1, maxLength: 3 }),
@@ -342,7 +342,7 @@ test("whatever its containers do, a deleted pod only completes its sync, and is 
     terminationGracePeriodSeconds: seconds,
     deletedAt: fc.integer({ min: 0, max: 150 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(pods, ({ first, others, ...given }) => {
       const containers = [...first, ...others].map((each, i) => ({ ...each, name: `c${i}` }));
       const lines = play({ ...given, containers, until: 2_000 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createGenerator } from "../../kernel/index.js";
 import {
@@ -170,8 +170,8 @@ const clusters = fc
     return snapshot(cpus, all, [budget(1)], kind);
   });
 
-test("the answer for a node doesn't depend on the nodes that were tried before", () => {
-  fc.assert(
+test("the answer for a node doesn't depend on the nodes that were tried before", async () => {
+  await fc.assert(
     fc.property(clusters, (each) => {
       const all = drainForecast(each, [[1], [2], [0]], KUBECTL_DRAIN);
       expect(all.drains[2]).toEqual(first(each));
@@ -180,13 +180,13 @@ test("the answer for a node doesn't depend on the nodes that were tried before",
   );
 });
 
-test("no node of a budget drains while it allows nothing and no pod is starting", () => {
+test("no node of a budget drains while it allows nothing and no pod is starting", async () => {
   const waiting = pendingPod("late", spec("web", 1, { doubts: ["it has no volume"] }), 0);
   const late = fc.constantFrom<Pod>(
     { ...waiting, isStuck: true },
     { ...waiting, node: 1, isFailing: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(clusters, late, (each, pod) => {
       const all = [...each.pods, ...pods(spec("web"), [0]), pod];
       expect(first({ ...each, pods: all })?.verdict).not.toBe("drains");
@@ -195,8 +195,8 @@ test("no node of a budget drains while it allows nothing and no pod is starting"
   );
 });
 
-test("after a drain, the indexes equal new ones, and no waiting pod has a place", () => {
-  fc.assert(
+test("after a drain, the indexes equal new ones, and no waiting pod has a place", async () => {
+  await fc.assert(
     fc.property(clusters, (each) => {
       const cluster = new Cluster(each);
       const random = createGenerator(1, "scheduler");

@@ -38,8 +38,8 @@ const groups = fc.record({
   events: fc.array(event, { minLength: 100, maxLength: 800, size: "max" }),
 });
 
-test("lost, duplicated and reordered messages, crashes, partitions and conf changes never break an invariant", () => {
-  fc.assert(
+test("lost, duplicated and reordered messages, crashes, partitions and conf changes never break an invariant", async () => {
+  await fc.assert(
     fc.property(groups, ({ size, bits, seed, events }) => {
       const group = run(optionsOf(size, bits, "in-place", seed), events);
       heal(group);
@@ -49,8 +49,8 @@ test("lost, duplicated and reordered messages, crashes, partitions and conf chan
   );
 });
 
-test("after all faults have ended there is a leader, and every voter applies a proposal", () => {
-  fc.assert(
+test("after all faults have ended there is a leader, and every voter applies a proposal", async () => {
+  await fc.assert(
     fc.property(groups, ({ size, bits, seed, events }) => {
       const withoutChanges = events.filter(([kind]) => kind < 87 || kind >= 89);
       const group = run(optionsOf(size, bits, "in-place", seed), withoutChanges);
@@ -70,8 +70,8 @@ test("after all faults have ended there is a leader, and every voter applies a p
   );
 });
 
-test("states, facts and messages are the same in place and on immutable states", () => {
-  fc.assert(
+test("states, facts and messages are the same in place and on immutable states", async () => {
+  await fc.assert(
     fc.property(groups, ({ size, bits, seed, events }) => {
       const some = events.slice(0, 120);
       const owned = run(optionsOf(size, bits, "in-place", seed), some);
@@ -100,12 +100,13 @@ function elect(group: Group, [kind, a, b]: Event): void {
 }
 
 /** Whether one of some random runs of a group whose disks forget is noticed. */
-function isNoticed(
+async function isNoticed(
   sabotage: GroupOptions["sabotage"],
   each: (group: Group, item: Event) => void,
   numRuns: number,
-): boolean {
-  return fc.sample(groups, { numRuns, seed: 1 }).some(({ seed, events }) => {
+): Promise<boolean> {
+  const drawn = await fc.sample(groups, { numRuns, seed: 1 });
+  return drawn.some(({ seed, events }) => {
     const group = createGroup({ ...optionsOf(3, 0, "in-place", seed), sabotage });
     try {
       for (const item of events) each(group, item);
@@ -144,11 +145,11 @@ test("if a member loses its vote in a crash there are two leaders in one term, a
   expect(group.violations.map(({ invariant }) => invariant)).toEqual(["election-safety"]);
 });
 
-test("random elections detect a disk that loses votes, and report no other disk", () => {
-  expect(isNoticed("forget-vote", elect, 200)).toBe(true);
-  expect(isNoticed("none", elect, runs(100))).toBe(false);
+test("random elections detect a disk that loses votes, and report no other disk", async () => {
+  expect(await isNoticed("forget-vote", elect, 200)).toBe(true);
+  expect(await isNoticed("none", elect, runs(100))).toBe(false);
 });
 
-test("random runs detect a disk that loses entries", () => {
-  expect(isNoticed("forget-entries", happen, 50)).toBe(true);
+test("random runs detect a disk that loses entries", async () => {
+  expect(await isNoticed("forget-entries", happen, 50)).toBe(true);
 });

@@ -1,16 +1,16 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../kernel/testing/sample.js";
 import { createProgress } from "./progress.js";
 import { jointCommitted } from "./quorum.js";
 import { committedIndex, createTracker } from "./tracker.js";
 
-test("a leader's commit index equals the one computed from both quorums", () => {
+test("a leader's commit index equals the one computed from both quorums", async () => {
   // Catches a count that takes learners for voters, or one half of a joint configuration for both.
   const ids = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 7 });
   const sorted = ids.map((list) => list.sort((left, right) => left - right));
   const matches = fc.array(fc.nat(6), { minLength: 10, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(sorted, sorted, sorted, matches, (incoming, outgoing, learners, match) => {
       const tracker = createTracker(1, 0);
       tracker.config.incoming = incoming;

@@ -1,11 +1,13 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { quoteWord } from "./index.js";
 
-test("a shell reads quoted words back unchanged", () => {
+test("a shell reads quoted words back unchanged", async () => {
   const word = fc.string({ unit: "binary-ascii" }).map((text) => text.replaceAll("\0", ""));
-  const [words = []] = fc.sample(fc.array(word, { minLength: 200, maxLength: 200 }), 1);
+  const [words = []] = await fc.sample(fc.array(word, { minLength: 200, maxLength: 200 }), {
+    numRuns: 1,
+  });
   const script = `printf '%s\\0' ${["it's", "a b", "#1", "$x", ...words].map(quoteWord).join(" ")}`;
   const read = execFileSync("sh", ["-c", script], { encoding: "utf8" }).split("\0").slice(0, -1);
   expect(read).toEqual(["it's", "a b", "#1", "$x", ...words]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../kernel/testing/sample.js";
 import { continueShell, parseScript, startShell } from "./index.js";
@@ -113,7 +113,7 @@ test("unsupported shell syntax is reported by name", () => {
   expect(run("while true; do true; done")).toEqual(["spin"]);
 });
 
-test("whatever a script holds, it is compiled or refused, and comes to its next program or its end", () => {
+test("whatever a script holds, it is compiled or refused, and comes to its next program or its end", async () => {
   const piece = fc.constantFrom(
     "while ",
     "do ",
@@ -141,7 +141,7 @@ test("whatever a script holds, it is compiled or refused, and comes to its next 
     "\\",
     "#",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
       expect(run(pieces.join(""), {}, { X: "v w" }).length).toBeGreaterThan(0);
     }),

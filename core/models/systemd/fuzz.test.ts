@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import { runs, sampled } from "../../kernel/testing/sample.js";
@@ -64,8 +64,8 @@ const read = (file: UnitFile) => {
   return readConfig(assignments, name, CONTEXT, { start: 90_000_000, stop: 90_000_000 });
 };
 
-test("no text makes the readers of unit files throw, and every option lies on a line of the text", () => {
-  fc.assert(
+test("no text makes the readers of unit files throw, and every option lies on a line of the text", async () => {
+  await fc.assert(
     fc.property(text, (input) => {
       const file = parseUnitFile(input, "a.service");
       const lines = input.split(/\r\n|\n\r|\n|\r|\0/).length;
@@ -80,10 +80,10 @@ test("no text makes the readers of unit files throw, and every option lies on a 
   );
 });
 
-test("no text makes the readers of values throw", () => {
+test("no text makes the readers of values throw", async () => {
   const name = parseUnitName("a@i.service");
   if (name === null) throw new Error("a@i.service is a name");
-  fc.assert(
+  await fc.assert(
     fc.property(text, (input) => {
       splitWords(input);
       parseSpan(input);
@@ -97,8 +97,8 @@ test("no text makes the readers of values throw", () => {
   );
 });
 
-test("words that are quoted come back as they were", () => {
-  fc.assert(
+test("words that are quoted come back as they were", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: "grapheme", minLength: 1 })), (words) => {
       const line = words.map((word) => `"${word.replace(/["\\]/g, "\\$&")}"`).join(" ");
       expect(splitWords(line)).toEqual(words);
@@ -264,8 +264,8 @@ const BOOT: SystemdStimulus = {
   vendorUnits: Object.entries(UNITS).map(([name, body]) => ({ name, text: body })),
 };
 
-test("in place and under immer systemd does the same on any sequence of stimuli", () => {
-  fc.assert(
+test("in place and under immer systemd does the same on any sequence of stimuli", async () => {
+  await fc.assert(
     fc.property(fc.array(stimulus, { maxLength: 25 }), (stimuli) => {
       const config = { hostname: "h", machineId: "m", serviceWatchdogs: true };
       const owned = systemd.create(config);
@@ -285,8 +285,8 @@ test("in place and under immer systemd does the same on any sequence of stimuli"
   );
 });
 
-test("whatever happens, every call is answered once and jobs and units agree", () => {
-  fc.assert(
+test("whatever happens, every call is answered once and jobs and units agree", async () => {
+  await fc.assert(
     fc.property(fc.array(stimulus, { maxLength: 60 }), (stimuli) => {
       const state = systemd.create({ hostname: "h", machineId: "m" });
       for (const item of [BOOT, ...stimuli]) {

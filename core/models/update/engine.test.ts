@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   DAY,
@@ -152,8 +152,8 @@ const WRITES = 8;
 const INVALIDATING = { ...UPDATE_ENGINE_SLOTS, invalidateBeforeWrite: true };
 
 // Catches boot flags that are set before the image is whole.
-test("power loss at every write of an update leaves a slot that boots, whole", () => {
-  fc.assert(
+test("power loss at every write of an update leaves a slot that boots, whole", async () => {
+  await fc.assert(
     fc.property(fc.nat(WRITES), fc.boolean(), fc.boolean(), (cutAt, used, invalidate) => {
       const slots = invalidate ? INVALIDATING : UPDATE_ENGINE_SLOTS;
       const bench = new Bench({ slots }, used ? usedDisk() : installedSlots("1.0.0"));
@@ -176,8 +176,8 @@ test("update_engine leaves a half-written slot eligible: an operator's prioritiz
 });
 
 // Catches an invalidation that comes after the first byte, or that the install undoes too early.
-test("with invalidate-before-write every eligible slot is whole, wherever the power is cut", () => {
-  fc.assert(
+test("with invalidate-before-write every eligible slot is whole, wherever the power is cut", async () => {
+  await fc.assert(
     fc.property(fc.nat(2 * WRITES), fc.boolean(), fc.boolean(), (cutAt, used, twice) => {
       const disk = used ? usedDisk() : installedSlots("1.0.0");
       const bench = new Bench({ slots: INVALIDATING }, disk);
@@ -226,8 +226,8 @@ test("power loss before the kernel is written boots the old slot: no flag was se
 });
 
 // Catches a target computed from anything but the running slot.
-test("the running slot is never written, nor flagged, except to mark it good", () => {
-  fc.assert(
+test("the running slot is never written, nor flagged, except to mark it good", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...SLOT_ORDER), fc.boolean(), (running, invalidateBeforeWrite) => {
       const slots = { ...UPDATE_ENGINE_SLOTS, invalidateBeforeWrite };
       const disk = usedDisk();
@@ -244,8 +244,8 @@ test("the running slot is never written, nor flagged, except to mark it good", (
   );
 });
 
-test("the first check comes 2 to 12 minutes after start, later ones every 40 to 50", () => {
-  fc.assert(
+test("the first check comes 2 to 12 minutes after start, later ones every 40 to 50", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const bench = new Bench({ seed });
       const armed = () =>
@@ -472,8 +472,8 @@ const stimulus: fc.Arbitrary<(bench: UpdateState) => UpdateStimulus> = fc.oneof(
 );
 
 // Catches a step that depends on identity or on a part of the state it was not given as a draft.
-test("update_engine behaves the same in place and under immer, for any stimuli", () => {
-  fc.assert(
+test("update_engine behaves the same in place and under immer, for any stimuli", async () => {
+  await fc.assert(
     fc.property(
       fc.array(stimulus, { maxLength: 60, size: "max" }),
       fc.boolean(),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MINUTE, type Micros, SECOND, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import { runs } from "../../kernel/testing/sample.js";
@@ -407,8 +407,8 @@ const moves = (daemons: number): fc.Arbitrary<Move[]> =>
   );
 
 // Catches a write that is not compared with what was read: two hosts then hold the last permit.
-test("never more hosts hold the lock than the semaphore allows, whatever the order of requests", () => {
-  fc.assert(
+test("never more hosts hold the lock than the semaphore allows, whatever the order of requests", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3 }), moves(5), (max, run) => {
       const register = new Register();
       register.value = encodeSemaphore({ ...NEW_SEMAPHORE, semaphore: max, max });
@@ -442,8 +442,8 @@ test("never more hosts hold the lock than the semaphore allows, whatever the ord
 });
 
 // Catches a step that depends on identity or on a part of the state it was not given as a draft.
-test("locksmithd behaves the same in place and under immer", () => {
-  fc.assert(
+test("locksmithd behaves the same in place and under immer", async () => {
+  await fc.assert(
     fc.property(moves(1), fc.boolean(), fc.boolean(), (run, healthGate, quorumGate) => {
       const register = new Register();
       const config = configFor("a", {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { durationToStartNs } from "../../rules/policy/index.js";
 import { nextPeriod } from "../../rules/policy/window.js";
@@ -49,8 +49,8 @@ function apply(s: Semaphore, operation: Operation): Semaphore {
 }
 
 // Catches a permit that is lost or made up, and a list that bisection cannot search.
-test("permits and holders always add up to the maximum, and holders stay sorted by their bytes", () => {
-  fc.assert(
+test("permits and holders always add up to the maximum, and holders stay sorted by their bytes", async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 60, size: "max" }), (operations) => {
       let s = NEW_SEMAPHORE;
       for (const op of operations) {
@@ -66,8 +66,8 @@ test("permits and holders always add up to the maximum, and holders stay sorted 
   );
 });
 
-test("a semaphore is unchanged after a round trip through its JSON, and JavaScript reads the same values", () => {
-  fc.assert(
+test("a semaphore is unchanged after a round trip through its JSON, and JavaScript reads the same values", async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer(), fc.array(text), (semaphore, max, names) => {
       const s = { semaphore, max, holders: names.map(wellFormed) };
       const encoded = encodeSemaphore(s);
@@ -77,8 +77,8 @@ test("a semaphore is unchanged after a round trip through its JSON, and JavaScri
   );
 });
 
-test("the order of holders is that of their UTF-8 bytes", () => {
-  fc.assert(
+test("the order of holders is that of their UTF-8 bytes", async () => {
+  await fc.assert(
     fc.property(text, text, (left, right) => {
       const [a, b] = [wellFormed(left), wellFormed(right)];
       expect(Math.sign(compareUtf8(a, b))).toBe(Buffer.from(a).compare(Buffer.from(b)));
@@ -154,8 +154,8 @@ const SUMMER: ZoneTable = {
 const instants = fc.integer({ min: 1_700_000_000, max: 1_740_000_000 });
 
 // Catches an off-by-one day or week at the edges of a window.
-test("in UTC the previous period started by now, the next one after it, one day or one week apart", () => {
-  fc.assert(
+test("in UTC the previous period started by now, the next one after it, one day or one week apart", async () => {
+  await fc.assert(
     fc.property(windows, instants, (window, seconds) => {
       const now = seconds * 1_000_000;
       const previous = previousPeriod(window, now, UTC);
@@ -171,9 +171,9 @@ test("in UTC the previous period started by now, the next one after it, one day 
   );
 });
 
-test("where clocks change, a period still starts at the window's wall-clock time, or right after the gap", () => {
+test("where clocks change, a period still starts at the window's wall-clock time, or right after the gap", async () => {
   const zone = zoneOf(SUMMER);
-  fc.assert(
+  await fc.assert(
     fc.property(windows, instants, (window, seconds) => {
       const { start } = nextPeriod(window, seconds * 1_000_000, zone);
       const local = start / 1_000_000 + zone(start / 1_000_000);

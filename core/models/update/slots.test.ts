@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   applySlotFlags,
@@ -36,8 +36,8 @@ function boot(slots: Slots): { disk: Slots; slot: SlotName | null } {
 }
 
 // Catches a shifted field, and a codec that clears the bits of others.
-test("flags survive the GPT attribute, and its other bits are left alone", () => {
-  fc.assert(
+test("flags survive the GPT attribute, and its other bits are left alone", async () => {
+  await fc.assert(
     fc.property(flags, fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }), (f, attribute) => {
       const encoded = encodeSlotFlags(f, attribute);
       expect(decodeSlotFlags(encoded)).toEqual(f);
@@ -92,8 +92,8 @@ test("with two bad slots the host is down", () => {
 });
 
 // Catches a loader that gives tries back or touches what it does not boot.
-test("booting never raises tries, changes at most one slot, and picks the best eligible one", () => {
-  fc.assert(
+test("booting never raises tries, changes at most one slot, and picks the best eligible one", async () => {
+  await fc.assert(
     fc.property(slotPair, (slots) => {
       const { disk, slot: chosen } = boot(slots);
       for (const name of SLOT_ORDER) {
@@ -117,8 +117,8 @@ test("neither half of a write touches the running slot: both refuse", () => {
 });
 
 // Catches a prioritize that loses the other slot's eligibility or leaves a tie.
-test("after prioritize the slot is strictly above the other, which keeps its rank above zero", () => {
-  fc.assert(
+test("after prioritize the slot is strictly above the other, which keeps its rank above zero", async () => {
+  await fc.assert(
     fc.property(slotPair, fc.constantFrom(...SLOT_ORDER), (slots, name) => {
       const after = copySlots(slots);
       applySlotFlags(after, prioritize(after, name));

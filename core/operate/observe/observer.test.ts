@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { stepImmutable, stepInPlace } from "../../kernel/index.js";
 import {
@@ -248,8 +248,8 @@ function revision(change: ObservedChange | undefined): number | undefined {
 }
 
 /** Would have caught: a resumed fragment told twice, or its rest skipped. */
-test("every change is recorded once and in order, whatever the interruptions", () => {
-  fc.assert(
+test("every change is recorded once and in order, whatever the interruptions", async () => {
+  await fc.assert(
     fc.property(histories, cuts, (revisions, cutting) => {
       const changes = revisions.flatMap((keys, index) =>
         keys.map(([key, isPut]) => (isPut ? put(key, index + 2) : del(key, index + 2))),

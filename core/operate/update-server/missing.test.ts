@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../kernel/index.js";
 import { runs } from "../../kernel/testing/sample.js";
@@ -168,7 +168,7 @@ test("a release halts that kills every third host soon after its first check", (
 const OVERDUE_AFTER = 60 + 5;
 
 // Freed places once let a release that kills a third of the hosts reach all of them, and end as done.
-test("by default no host begins once two are overdue, and a release that has killed one is never done", () => {
+test("by default no host begins once two are overdue, and a release that has killed one is never done", async () => {
   const fleets = fc.record({
     seed: fc.nat(),
     hosts: fc.oneof(fc.integer({ min: 3, max: 30 }), fc.integer({ min: 3, max: 1_000 })),
@@ -187,5 +187,5 @@ test("by default no host begins once two are overdue, and a release that has kil
     const ends = state.activity.filter(({ kind }) => kind === "rollout-done");
     expect(ends.filter(({ groupId }) => hit.has(groupId))).toEqual([]);
   });
-  fc.assert(property, { numRuns: runs(100) });
+  await fc.assert(property, { numRuns: runs(100) });
 });

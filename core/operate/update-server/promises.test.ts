@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../kernel/index.js";
 import { runs, sampled } from "../../kernel/testing/sample.js";
@@ -6,7 +6,7 @@ import { DEFAULT_POLICY } from "./defaults.js";
 import { judge } from "./testing/fleet/promises.js";
 import { ALL, type Story, stories } from "./testing/fleet/story.js";
 
-test("the service keeps its promises (a failed canary that let all hosts in, a script that ended a halt)", () => {
+test("the service keeps its promises (a failed canary that let all hosts in, a script that ended a halt)", async () => {
   const zincati = { stories: 0, excused: 0 };
   const property = fc.property(stories, (story) => {
     const { violations, isExcused } = judge(story);
@@ -14,7 +14,7 @@ test("the service keeps its promises (a failed canary that let all hosts in, a s
     zincati.stories += Number(story.client === "zincati");
     zincati.excused += Number(isExcused);
   });
-  fc.assert(property, { numRuns: runs(30) });
+  await fc.assert(property, { numRuns: runs(30) });
   // Two more allow for chance in a small sample.
   expect(zincati.excused).toBeLessThanOrEqual(0.05 * zincati.stories + 2);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../../kernel/index.js";
 import { runs } from "../../kernel/testing/sample.js";
@@ -7,7 +7,7 @@ import { CAP, course } from "./testing/course.js";
 
 const create = () => updateServer.create({ profile: "fixed", epoch: 0 });
 
-test("only approved releases of rollouts that are not stopped are granted, and never beyond the cap", () => {
+test("only approved releases of rollouts that are not stopped are granted, and never beyond the cap", async () => {
   let grants = 0;
   const property = fc.property(course, (steps) => {
     const state = create();
@@ -34,11 +34,11 @@ test("only approved releases of rollouts that are not stopped are granted, and n
       expect(state.rebootGroups.get("default")?.holders.size ?? 0).toBeLessThanOrEqual(1);
     }
   });
-  fc.assert(property, { numRuns: runs(500) });
+  await fc.assert(property, { numRuns: runs(500) });
   expect(grants).toBeGreaterThan(0);
 });
 
-test("both runners agree, and a refused change leaves no trace", () => {
+test("both runners agree, and a refused change leaves no trace", async () => {
   const property = fc.property(course, (steps) => {
     const owned = create();
     let kept = create();
@@ -50,7 +50,7 @@ test("both runners agree, and a refused change leaves no trace", () => {
     }
     expect(hashState(kept)).toEqual(hashState(owned));
   });
-  fc.assert(property, { numRuns: runs(100) });
+  await fc.assert(property, { numRuns: runs(100) });
 });
 
 /** What the service has promised to hosts and operators. */
@@ -75,7 +75,7 @@ function decisionsOf({ service, apps, rollouts, rebootGroups }: ServerState) {
   };
 }
 
-test("a log that is recalled gives the decisions of the service that wrote it", () => {
+test("a log that is recalled gives the decisions of the service that wrote it", async () => {
   const property = fc.property(course, (steps) => {
     const [state, recalled] = [create(), create()];
     for (const [stimulus, now] of steps) {
@@ -89,5 +89,5 @@ test("a log that is recalled gives the decisions of the service that wrote it", 
       expect(decisionsOf(recalled)).toEqual(decisionsOf(state));
     }
   });
-  fc.assert(property, { numRuns: runs(200) });
+  await fc.assert(property, { numRuns: runs(200) });
 });

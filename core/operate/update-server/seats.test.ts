@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR } from "../../kernel/index.js";
 import { FLATCAR } from "./testing/questions.js";
@@ -17,9 +17,9 @@ const offered = (service: Service, hosts: readonly string[]) =>
   new Set([...hosts, ...hosts].filter((host) => service.check(host) !== null));
 
 // A hash alone gave a wave of 30 % five hosts of ten.
-test("a wave gets its share of the hosts, rounded down to at least one, whenever they have joined", () => {
+test("a wave gets its share of the hosts, rounded down to at least one, whenever they have joined", async () => {
   const [size, percent] = [fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 99 })];
-  fc.assert(
+  await fc.assert(
     fc.property(size, percent, fc.nat(40), fc.nat(), (size, percent, known, salt) => {
       const service = withWave(percent);
       const hosts = idsOf(size, `${salt}-`);

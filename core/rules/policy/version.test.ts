@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { byVersion, isNewer, needsUpdate, relationOf } from "./version.js";
 
@@ -58,13 +58,13 @@ test("a release has several spellings, and a digest counts only if it is asked f
   expect([needsUpdate(`2${A}`, `2${A}`), needsUpdate("2", `2${A}`)]).toEqual([false, true]);
 });
 
-test("sorting is a total order, and agrees with isNewer", () => {
+test("sorting is a total order, and agrees with isNewer", async () => {
   const pieces = fc.constantFrom("1", "2", "10", "0", ".", "-", "+", "rc", "v", "x", "3f2a9c1");
   const version = fc.oneof(
     fc.constantFrom(...ORDERED.flat(), ...UNORDERED.flat()),
     fc.array(pieces, { maxLength: 5 }).map((parts) => parts.join("")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(version, version, version, (a, b, c) => {
       expect(byVersion(a, b) + byVersion(b, a)).toBe(0);
       if (isNewer(a, b)) expect([byVersion(a, b), relationOf(b, a)]).toEqual([1, "older"]);

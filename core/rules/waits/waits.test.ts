@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, expectTypeOf, test } from "vitest";
 import { MINUTE } from "../../kernel/index.js";
 import type { DenialReason } from "../../models/update/index.js";
@@ -100,9 +100,9 @@ test("each refusal is read back from the words that logs store", () => {
 });
 
 // Catches a decoder that drops a part of a text that only resembles a known one.
-test("any logged refusal is shown as it was logged", () => {
+test("any logged refusal is shown as it was logged", async () => {
   const texts = fc.constantFrom("", ...STORED.map(([, text]) => text));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.nat(60), fc.nat(9), fc.string(), (text, at, cut, added) => {
       const changed = text.slice(0, at) + added + text.slice(at + cut);
       expect(waitCause(loggedRefusal(changed))).toBe(changed);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND } from "../../kernel/index.js";
 import {
@@ -26,8 +26,8 @@ test("a setting is written without parts that are zero, and an estimate is round
 });
 
 // Catches a form that changes a setting which nobody has touched.
-test("an exact duration is read back as the same value", () => {
-  fc.assert(
+test("an exact duration is read back as the same value", async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), (value) => {
       const duration = value % (400 * DAY);
       expect(parseTime(exactDuration(duration).replaceAll(" ", ""))).toBe(duration);
@@ -59,7 +59,7 @@ test("columns are as wide as their longest cell, and a repeated label is left ou
   ).toEqual(["  lost        a", "              b"]);
 });
 
-test("names are ordered part by part: texts by their code units, numbers by their value", () => {
+test("names are ordered part by part: texts by their code units, numbers by their value", async () => {
   const plainly = (left: string, right: string): number => {
     const [ours, theirs] = [left.split(/(\d+)/), right.split(/(\d+)/)];
     const at = ours.findIndex((part, i) => part !== theirs[i]);
@@ -68,7 +68,7 @@ test("names are ordered part by part: texts by their code units, numbers by thei
     return (at % 2 === 1 && Number(a) - Number(b)) || (a < b ? -1 : 1);
   };
   const name = fc.string({ unit: fc.constantFrom(..."-019a"), maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(name, name, name, (start, one, other) => {
       const [left, right] = [start + one, start + other];
       expect(Math.sign(compareNames(left, right))).toBe(Math.sign(plainly(left, right)));
@@ -84,9 +84,9 @@ test("a predicate keeps the forms of its parts, and leaves other words alone", (
   expect(ofMany(whole)).toBe("were cut off from their 2 peers (its log has more)");
 });
 
-test("a wording reads what it wrote, and nothing else", () => {
+test("a wording reads what it wrote, and nothing else", async () => {
   const { read, write } = wording("{count} copies of {unit}.");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.string(), (count, unit) => {
       expect(read(write({ count, unit }))).toEqual({ count: String(count), unit });
     }),

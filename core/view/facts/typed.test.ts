@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, expectTypeOf, test } from "vitest";
 import { SHAPES } from "./shapes.js";
 import { factFields, typedFact } from "./typed.js";
@@ -20,11 +20,11 @@ test("a field that a log lacks, or has with another type, is empty", () => {
 });
 
 // Catches a reader that lets the value of a damaged log through to code that trusts its type.
-test("each field has its type, whatever the log has", () => {
+test("each field has its type, whatever the log has", async () => {
   const typeOf = (value: unknown) =>
     Array.isArray(value) ? "list" : value === null ? "number" : typeof value;
   const typesOf = (fields: object) => Object.values(fields).map(typeOf);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       for (const [kind, shape] of Object.entries(SHAPES)) {
         const data = Object.fromEntries(Object.keys(shape).map((name) => [name, value]));

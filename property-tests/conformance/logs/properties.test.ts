@@ -38,7 +38,7 @@ test("the sample outage keeps its cause days after a healthy start", () => {
 test("a sample of the real logs keeps its answers", async ({ skip }) => {
   const cases = await casesIn(WITNESS_DIR, () => {});
   skip(cases.length === 0, "no reference data");
-  expect(sampleOf(cases, 4).flatMap(failed)).toEqual([]);
+  expect((await sampleOf(cases, 4)).flatMap(failed)).toEqual([]);
 });
 
 test("another cause, another host and a firmer basis are claims, but a class is not", () => {

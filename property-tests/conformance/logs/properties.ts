@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { importTexts } from "../../../adapters/explain/import/testing/import-texts.js";
 import { textsOf } from "../../../core/view/index.js";
 import { problemsIn, type Story, storyOf } from "../../../viz/analysis/incident/index.js";
@@ -33,7 +33,7 @@ export const logProperties: Suite = {
     "harmless lines, prefixes and the order of files change no answer, and fewer files add no claim",
   async run(dataDir, report, isFull) {
     const cases = await casesIn(dataDir, report.skip);
-    for (const one of isFull ? cases : sampleOf(cases, SAMPLE)) {
+    for (const one of isFull ? cases : await sampleOf(cases, SAMPLE)) {
       for (const trial of trialsOf(one)) {
         if (trial.holds) report.pass();
         else {
@@ -55,10 +55,10 @@ export async function casesIn(dataDir: string, skip: (part: string) => void): Pr
   return cases;
 }
 
-export function sampleOf(cases: readonly Case[], size: number): Case[] {
+export async function sampleOf(cases: readonly Case[], size: number): Promise<Case[]> {
   const length = Math.min(size, cases.length);
   const some = fc.subarray([...cases], { minLength: length, maxLength: length });
-  return fc.sample(some, { seed: 1, numRuns: 1 }).flat();
+  return (await fc.sample(some, { seed: 1, numRuns: 1 })).flat();
 }
 
 /** Explains a case again after each change that fits it, and without each of its files. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createGenerator } from "../../../core/kernel/index.js";
 import type {
   Compare,
@@ -23,14 +23,14 @@ export interface Flavor {
 }
 
 /** The steps of one episode of a seed. */
-export function generateSteps(
+export async function generateSteps(
   seed: number,
   episode: number,
   count: number,
   flavor: Flavor,
-): readonly Step[] {
+): Promise<readonly Step[]> {
   const draw = new Draw(createGenerator(seed, `etcd-oracle/${episode}`));
-  const v2Steps = fc.sample(v2Step, { seed: draw.below(2 ** 31), numRuns: count });
+  const v2Steps = await fc.sample(v2Step, { seed: draw.below(2 ** 31), numRuns: count });
   const kinds: (readonly [number, (at: number) => Step])[] = [
     [60, () => call(draw, flavor, keyRequest(draw))],
     [12, () => call(draw, flavor, leaseRequest(draw))],

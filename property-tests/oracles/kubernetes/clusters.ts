@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Item, item, type Kind, pathOf } from "./api.js";
 import { type KubernetesLab, runningStatus } from "./lab.js";
 import {

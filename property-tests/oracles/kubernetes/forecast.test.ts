@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { behindService, excusesOf } from "./admission.js";
 import { item } from "./api.js";
@@ -7,9 +7,10 @@ import { type RunningCluster, runningClusters, type Workload } from "./workloads
 
 const HELD = "shop/web-0: it stays until its finalizer lab.example/hold is removed";
 
+const [cluster] = (await fc.sample(runningClusters, { seed: 1, numRuns: 1 })) as [RunningCluster];
+
 /** A cluster without holds and doubts, but for these fields of its workloads. */
 function clusterWith(fields: Partial<Workload>): RunningCluster {
-  const [cluster] = fc.sample(runningClusters, { seed: 1, numRuns: 1 }) as [RunningCluster];
   const plain = { change: undefined, crashes: undefined, isHeld: undefined, ...fields };
   const workloads = cluster.workloads.map((each) => ({ ...each, ...plain }));
   return { ...cluster, workloads, quota: undefined, webhook: undefined };

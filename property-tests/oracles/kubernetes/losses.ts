@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readInventory } from "../../../adapters/inventory/index.js";
 import type { WorkloadLoss } from "../../../core/models/kubernetes/index.js";
 import { Cluster, lossesOf } from "../../../core/operate/capacity/index.js";

@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Timeout } from "./api.js";
 import { clusters, prepare } from "./clusters.js";
 import { KubernetesLab, whyNoKubernetes } from "./lab.js";
@@ -50,7 +50,7 @@ export async function kubernetesOracle(
     let lab: KubernetesLab | null = null;
     try {
       for (let i = 0; i < options[flag]; i++) {
-        const [generated] = fc.sample(cases, { seed: seed + i, numRuns: 1, unbiased: true });
+        const [generated] = await fc.sample(fc.noBias(cases), { seed: seed + i, numRuns: 1 });
         if (lab === null) {
           lab = await KubernetesLab.start({ hasPriorityClasses: flag !== "clusters" });
           await prepare(lab);

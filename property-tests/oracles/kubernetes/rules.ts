@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The labels of pods come from these few values, so that selectors often match. */
 export const APPS = ["web", "db", "cache"] as const;

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sampled } from "../../../core/kernel/testing/sample.js";
 import {
@@ -43,7 +43,7 @@ const updates = fc.record({
   /** So many new pods get ready, and all further ones crash. */
   healthy: fc.constantFrom(0, 1, 2, 9, 9, 9),
 });
-const UPDATES = fc.sample(updates, { seed: 1, numRuns: 50, unbiased: true });
+const UPDATES = await fc.sample(fc.noBias(updates), { seed: 1, numRuns: 50 });
 
 function workloadOf(name: string, strategy: Strategy, replicas: number, version: string): Item {
   const containers = [{ name: "main", image: "none" }];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Item, item } from "./api.js";
 import { CRASHES } from "./lab.js";
 import { HOSTNAME, maybe, ZONE, ZONES } from "./rules.js";

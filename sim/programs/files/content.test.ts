@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import { Draft } from "./content.js";
@@ -20,7 +20,7 @@ const step = fc.record({
 });
 
 // It would catch a write that reaches another version through a shared page, and old bytes that return when a file grows.
-test("versions that share pages behave like plain buffers that share nothing", () => {
+test("versions that share pages behave like plain buffers that share nothing", async () => {
   const agree = fc.property(fc.array(step, { size: "medium" }), (steps) => {
     const first = { draft: Draft.of(Buffer.alloc(5_000, 255)), plain: Buffer.alloc(5_000, 255) };
     const versions = [first];
@@ -57,7 +57,7 @@ test("versions that share pages behave like plain buffers that share nothing", (
       expect(joined.equals(plain)).toBe(true);
     }
   });
-  fc.assert(agree, { numRuns: runs(200) });
+  await fc.assert(agree, { numRuns: runs(200) });
 });
 
 test("a hole has no pages, and a copy needs only those that change", () => {

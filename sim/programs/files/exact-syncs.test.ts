@@ -1,5 +1,5 @@
 import fs from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
@@ -89,7 +89,7 @@ const step = fc.record({
 });
 
 // It would catch an older sync that brings its page back, and a copy that is cut at the wrong size.
-test("the disk has each page as the latest sync of it has found it, however syncs overlap", () => {
+test("the disk has each page as the latest sync of it has found it, however syncs overlap", async () => {
   const holds = fc.property(fc.array(step, { size: "medium" }), (steps) => {
     const { disk, file } = opened();
     /** Each sync keeps a copy of the whole file. */
@@ -142,7 +142,7 @@ test("the disk has each page as the latest sync of it has found it, however sync
       expect(file.inode?.durable.bytes().equals(expected)).toBe(true);
     }
   });
-  fc.assert(holds, { numRuns: runs(1_000) });
+  await fc.assert(holds, { numRuns: runs(1_000) });
 });
 
 const stepOrChange = fc.record({
@@ -156,49 +156,57 @@ const stepOrChange = fc.record({
 const history = fc.array(stepOrChange, { size: "medium" });
 
 // Each state that the kernel may leave is drawn from older versions of the file. None may be older than a sync.
-test.each(FILE_SYSTEMS)("on %s, a power loss leaves each synced byte, or a later one", (type) => {
-  const holds = fc.property(history, fc.nat(), (steps, seed) => {
-    const { owner, disk, file } = opened(type, seed);
-    let path = at("log");
-    /** Each step writes its own number, so a later byte is a larger one. */
-    let promised = Buffer.alloc(0);
-    const open: { sync: Sync; from: number; bytes: Buffer }[] = [];
-    const cut = (size: number) => {
-      promised = promised.subarray(0, size);
-      open.length = 0;
-    };
-    for (const [i, { name, from, size }] of steps.entries()) {
-      const bytes = Buffer.alloc(size, i + 1);
-      if (name === "write") disk.write(file, bytes, from);
-      else if (name === "truncate") {
-        disk.truncate(file, from);
-        cut(from);
-      } else if (name === "rewrite") {
-        performNow(owner, "writeFile", [path, bytes]);
-        cut(0);
-      } else if (name === "rename") {
-        performNow(owner, "writeFile", [at(`old-${i}`), ""]);
-        performNow(owner, "rename", [path, at(`old-${i}`)]);
-        path = at(`old-${i}`);
-      } else if (name === "folder")
-        disk.endSync(disk.beginSync(disk.open(owner, folder, 0, 0), "fsync"));
-      else if (name === "end")
-        for (const each of open.splice(from % (open.length || 1), 1)) {
-          disk.endSync(each.sync);
-          const end = each.from + each.bytes.length;
-          promised = Buffer.concat([promised], Math.max(promised.length, end));
-          for (const [k, byte] of each.bytes.entries())
-            promised[each.from + k] = Math.max(byte, promised[each.from + k] ?? 0);
+test.each(FILE_SYSTEMS)(
+  "on %s, a power loss leaves each synced byte, or a later one",
+  async (type) => {
+    const holds = fc.property(history, fc.nat(), (steps, seed) => {
+      const { owner, disk, file } = opened(type, seed);
+      let path = at("log");
+      /** Each step writes its own number, so a later byte is a larger one. */
+      let promised = Buffer.alloc(0);
+      const open: { sync: Sync; from: number; bytes: Buffer }[] = [];
+      const cut = (size: number) => {
+        promised = promised.subarray(0, size);
+        open.length = 0;
+      };
+      for (const [i, { name, from, size }] of steps.entries()) {
+        const bytes = Buffer.alloc(size, i + 1);
+        if (name === "write") disk.write(file, bytes, from);
+        else if (name === "truncate") {
+          disk.truncate(file, from);
+          cut(from);
+        } else if (name === "rewrite") {
+          performNow(owner, "writeFile", [path, bytes]);
+          cut(0);
+        } else if (name === "rename") {
+          performNow(owner, "writeFile", [at(`old-${i}`), ""]);
+          performNow(owner, "rename", [path, at(`old-${i}`)]);
+          path = at(`old-${i}`);
+        } else if (name === "folder")
+          disk.endSync(disk.beginSync(disk.open(owner, folder, 0, 0), "fsync"));
+        else if (name === "end")
+          for (const each of open.splice(from % (open.length || 1), 1)) {
+            disk.endSync(each.sync);
+            const end = each.from + each.bytes.length;
+            promised = Buffer.concat([promised], Math.max(promised.length, end));
+            for (const [k, byte] of each.bytes.entries())
+              promised[each.from + k] = Math.max(byte, promised[each.from + k] ?? 0);
+          }
+        else {
+          const range =
+            name === "range" ? ([from, from + size] as const) : ([0, Infinity] as const);
+          const found = file.inode?.latest.bytes(...range) ?? Buffer.alloc(0);
+          open.push({
+            sync: disk.beginSync(file, "fdatasync", range),
+            from: range[0],
+            bytes: found,
+          });
         }
-      else {
-        const range = name === "range" ? ([from, from + size] as const) : ([0, Infinity] as const);
-        const found = file.inode?.latest.bytes(...range) ?? Buffer.alloc(0);
-        open.push({ sync: disk.beginSync(file, "fdatasync", range), from: range[0], bytes: found });
       }
-    }
-    disk.shutDown(CERTAIN_PPM);
-    const left = file.inode?.durable.bytes() ?? Buffer.alloc(0);
-    expect(promised.findIndex((byte, k) => (left[k] ?? 0) < byte)).toBe(-1);
-  });
-  fc.assert(holds, { numRuns: runs(1_000) });
-});
+      disk.shutDown(CERTAIN_PPM);
+      const left = file.inode?.durable.bytes() ?? Buffer.alloc(0);
+      expect(promised.findIndex((byte, k) => (left[k] ?? 0) < byte)).toBe(-1);
+    });
+    await fc.assert(holds, { numRuns: runs(1_000) });
+  },
+);

@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import { CERTAIN_PPM } from "./disk.js";
@@ -114,7 +114,7 @@ const real: Perform = (name, ...given) =>
 
 test.runIf(process.platform === "linux")(
   "file calls give the results, error codes and contents of a real folder, also after a late power loss",
-  () => {
+  async () => {
     const sequence = fc.array(anyCall, { minLength: 1, maxLength: 40, size: "max" });
     const agree = fc.property(fc.array(opening, { maxLength: 5 }), sequence, (first, rest) => {
       const folder = fs.mkdtempSync(`${tmpdir()}/orrery-linux-`);
@@ -134,6 +134,6 @@ test.runIf(process.platform === "linux")(
         fs.rmSync(folder, { recursive: true });
       }
     });
-    fc.assert(agree, { numRuns: runs(300) });
+    await fc.assert(agree, { numRuns: runs(300) });
   },
 );

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
@@ -83,14 +83,17 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
     expect([...possible]).toContain(outcome);
   }
 
-  test("the model can give whatever a power loss leaves", () => {
+  test("the model can give whatever a power loss leaves", async () => {
     const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);
-    fc.assert(fc.property(fc.array(anyStep, { minLength: 3, maxLength: 8 }), expectPossible), {
-      seed,
-      numRuns: runs(100),
-      // Each step of shrinking would try all seeds, and real outcomes depend on timing.
-      endOnFailure: true,
-    });
+    await fc.assert(
+      fc.property(fc.array(anyStep, { minLength: 3, maxLength: 8 }), expectPossible),
+      {
+        seed,
+        numRuns: runs(100),
+        // Each step of shrinking would try all seeds, and real outcomes depend on timing.
+        endOnFailure: true,
+      },
+    );
   });
 
   // From the other side: the model loses no more than the kernel does.

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Conversation, type Statement } from "./index.js";
 import {
@@ -39,14 +39,14 @@ describe.each(Object.entries(SCRIPTS))("%s", (name, { writes, lines }) => {
     expect(conversation.protocol).toBe(name === "mariadb" ? "mysql" : name);
   });
 
-  test("gives the same wherever the writes are cut", () => {
+  test("gives the same wherever the writes are cut", async () => {
     const property = fc.property(sizes, (pieces) => {
       expect(transcriptOf(cut(writes, pieces))).toEqual(lines);
     });
-    fc.assert(property, { numRuns: 30, examples: [[[1]]] });
+    await fc.assert(property, { numRuns: 30, examples: [[[1]]] });
   });
 
-  test("survives damage, and answers only its own statements, each once", () => {
+  test("survives damage, and answers only its own statements, each once", async () => {
     const damage = fc.record({
       write: fc.nat(writes.length - 1),
       at: fc.nat(120),
@@ -70,11 +70,11 @@ describe.each(Object.entries(SCRIPTS))("%s", (name, { writes, lines }) => {
         }
       }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });
 
-test("random bytes never throw, also after a valid start", () => {
+test("random bytes never throw, also after a valid start", async () => {
   const starts = fc.constantFrom(
     [],
     ...Object.values(SCRIPTS).map(({ writes }) => writes.slice(0, 3)),
@@ -85,7 +85,7 @@ test("random bytes never throw, also after a valid start", () => {
   const property = fc.property(starts, fc.array(write), (start, rest) => {
     for (const line of transcriptOf([...start, ...rest])) expect(line).not.toContain("\n");
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 const TLS = "\x16\x03\x01\x02\0";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { HostState } from "../../../core/host/index.js";
 import type { LogRecord } from "../../../core/kernel/index.js";
@@ -34,8 +34,8 @@ function stateOf(hosts: readonly HostState[], names: readonly string[]): unknown
   return { leader: leader?.name ?? null, running };
 }
 
-test("properties see the same in a run, in its log and in the states of the machines", () => {
-  fc.assert(
+test("properties see the same in a run, in its log and in the states of the machines", async () => {
+  await fc.assert(
     fc.property(cases(), ({ scenario, seed, plan }) => {
       const names = ["etcd2.service", "fleet.service", ...scenario.units.map(({ name }) => name)];
       const live: string[] = [];

@@ -1,11 +1,11 @@
 import { setImmediate } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { inOrder, type Job } from "./in-order.js";
 
 test("steps come in the order of their jobs, and no more jobs run than there are lanes", async () => {
   const delays = fc.array(fc.array(fc.nat(4), { maxLength: 3 }), { maxLength: 6 });
-  const property = fc.asyncProperty(delays, fc.integer({ min: 1, max: 4 }), async (all, lanes) => {
+  const property = fc.property(delays, fc.integer({ min: 1, max: 4 }), async (all, lanes) => {
     let [running, most] = [0, 0];
     const jobs = all.map(
       (own, job): Job<string> =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   DURATION_MAX,
@@ -29,8 +29,8 @@ test("a duration without a unit, of no whole microseconds or beyond ten years is
   expect(readDuration("9".repeat(60))).toBeNull();
 });
 
-test("every duration is written so that it reads back (a lost unit would stretch a fault)", () => {
-  fc.assert(
+test("every duration is written so that it reads back (a lost unit would stretch a fault)", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -DURATION_MAX, max: DURATION_MAX }), (micros) => {
       expect(readDuration(writeDuration(micros))).toBe(micros);
     }),

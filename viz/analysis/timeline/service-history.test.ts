@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LOG_VERSION, stepInPlace } from "../../../core/kernel/index.js";
 import { updateServer } from "../../../core/operate/update-server/index.js";
@@ -15,8 +15,8 @@ const comparable = (hosts: readonly ServedHost[]) =>
     )
     .sort();
 
-test("a snapshot and the facts after it show the hosts and rollouts that the service has", () => {
-  fc.assert(
+test("a snapshot and the facts after it show the hosts and rollouts that the service has", async () => {
+  await fc.assert(
     fc.property(course, fc.nat(40), (steps, cut) => {
       const state = updateServer.create({ profile: "fixed", epoch: 0 });
       for (const [stimulus, at] of steps.slice(0, cut))

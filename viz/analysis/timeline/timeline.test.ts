@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LogDecoder, type LogHeader, type LogRecord } from "../../../core/kernel/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
@@ -39,7 +39,7 @@ function plain(view: ClusterView): string {
 
 const UP = ["a", "host.up", { version: "1", slot: "USR-A", boot: 1 }] as const;
 
-test("a view is the same whichever way one comes to it", () => {
+test("a view is the same whichever way one comes to it", async () => {
   // Would have caught a reader that goes on from a keyframe it already left, and shared state
   // changed in place after it was handed out.
   const log = fakeLog({ duration: 3_600_000_000 });
@@ -52,7 +52,7 @@ test("a view is the same whichever way one comes to it", () => {
   }
   expect(timeline.length).toBeGreaterThan(2 * timeline.keyframeDistance);
   const index = fc.integer({ min: 0, max: timeline.length - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(index, { minLength: 1, maxLength: 12 }), (path) => {
       for (const at of path) expect(plain(timeline.at(at))).toBe(straight[at]);
     }),
@@ -81,7 +81,7 @@ test("views share what did not change", () => {
   expect(after.units).toBe(before.units);
 });
 
-test("no data of a known kind makes the fold throw", () => {
+test("no data of a known kind makes the fold throw", async () => {
   // Would have caught a reader that trusts the shape of what another version wrote.
   const kinds = [...new Set(fakeLog({}).records.map((record) => record.kind))];
   const record = fc.record({
@@ -94,7 +94,7 @@ test("no data of a known kind makes the fold throw", () => {
       fc.record({ hosts: fc.array(fc.record({ name: fc.string(), etcd: fc.jsonValue() })) }),
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 30 }), (list) => {
       const records = list.map((one, i) => ({ ...one, seq: i, at: i, cause: null }));
       const timeline = Timeline.of(HEADER, records);
@@ -272,7 +272,7 @@ test("however long a log, keyframes stay few and a seek stays short", () => {
   expect(timeline.store.bytes).toBeLessThan(600_000 * 90);
 });
 
-test("the store gives back what it was given", () => {
+test("the store gives back what it was given", async () => {
   const record = fc.record({
     host: fc.string(),
     kind: fc.string(),
@@ -283,7 +283,7 @@ test("the store gives back what it was given", () => {
     cause: fc.option(fc.nat()),
     gap: fc.integer({ min: 1, max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 40 }), (list) => {
       const store = new RecordStore();
       let seq = 0;

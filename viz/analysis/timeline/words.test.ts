@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   compareNames,
@@ -30,17 +30,17 @@ test("a time is read in each way people write it", () => {
   ]);
 });
 
-test("a written time is read back to the millisecond", () => {
-  fc.assert(
+test("a written time is read back to the millisecond", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 10 ** 12 }), (millis) => {
       expect(parseTime(formatTime(millis * 1000))).toBe(millis * 1000);
     }),
   );
 });
 
-test("nothing a log says can steer a terminal", () => {
+test("nothing a log says can steer a terminal", async () => {
   // Would have caught a unit name with an escape sequence in it, shown as it is.
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ unit: "binary" }),
       fc.constantFrom("host.up", "fault.begin", "x.y", "fleet.task"),
@@ -59,7 +59,7 @@ test("nothing a log says can steer a terminal", () => {
   );
 });
 
-test("numbers in names count as numbers", () => {
+test("numbers in names count as numbers", async () => {
   expect(["web@10", "web@9", "api", "web@1", "web"].sort(compareNames)).toEqual([
     "api",
     "web",
@@ -67,7 +67,7 @@ test("numbers in names count as numbers", () => {
     "web@9",
     "web@10",
   ]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.string(), (a, b) => {
       expect(Math.sign(compareNames(a, b))).toBe(-Math.sign(compareNames(b, a)) + 0);
       expect(compareNames(a, b) === 0).toBe(a === b);

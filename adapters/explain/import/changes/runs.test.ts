@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../../core/kernel/testing/sample.js";
 import type { Guess } from "../containers/index.js";
@@ -6,10 +6,10 @@ import type { Entry } from "../entry.js";
 import { Runs } from "./runs.js";
 import { shapeOf, wordsOf } from "./shape.js";
 
-test("runs count each line, in order and in bounded memory", () => {
+test("runs count each line, in order and in bounded memory", async () => {
   const guess = {} as Guess;
   const gap = fc.oneof(fc.nat(3), fc.nat(100), fc.nat(100_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(gap, { minLength: 1, maxLength: 400, size: "max" }), (gaps) => {
       const counted = new Runs();
       let at = 0;
@@ -27,10 +27,10 @@ test("runs count each line, in order and in bounded memory", () => {
   );
 });
 
-test("two lines have the same shape if they have the same words", () => {
+test("two lines have the same shape if they have the same words", async () => {
   const word = fc.constantFrom("a", "lost", "peer", "7", "x9", "/p", "10.0.0.1:80", "é");
   const text = fc.array(word, { maxLength: 5 }).map((words) => words.join(" "));
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (left, right) => {
       const isSame = wordsOf(left).join() === wordsOf(right).join();
       expect(shapeOf(left, []) === shapeOf(right, [])).toBe(isSame);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readOmahaRequest } from "./omaha-request.js";
 import { type AnsweredApp, writeOmahaResponse } from "./omaha-response.js";
@@ -115,10 +115,10 @@ test("a response has the elements of Nebraska, in its order", () => {
   );
 });
 
-test("attributes survive writing and reading", () => {
+test("attributes survive writing and reading", async () => {
   const unit = fc.constantFrom(..."aé€😀&<>\"';# \t\n\r");
   const text = fc.string({ unit, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       const element = parseXml(bytes(writeElement("a", { value })));
       expect(element?.attributes.get("value")).toBe(value);

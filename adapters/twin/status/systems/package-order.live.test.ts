@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { dpkgOrder, rpmOrder } from "./package-order.js";
@@ -7,7 +7,7 @@ import { dpkgOrder, rpmOrder } from "./package-order.js";
 const PAIRS = 1_000;
 
 /** Two versions that begin alike, so that their last segments decide. */
-function pairsWith(signs: string[]): [string, string][] {
+function pairsWith(signs: string[]): Promise<[string, string][]> {
   const word = fc.constantFrom("0", "1", "01", "2", "10", "553", "el", "deb", "rc", "A");
   const text = fc.array(fc.oneof(word, word, fc.constantFrom(...signs)), { maxLength: 5 });
   const pair = fc
@@ -19,7 +19,7 @@ function pairsWith(signs: string[]): [string, string][] {
         string,
       ];
     });
-  return fc.sample(pair, PAIRS);
+  return fc.sample(pair, { numRuns: PAIRS });
 }
 
 /** Lets a real program answer for each pair. */
@@ -33,13 +33,13 @@ function expectSame(pairs: [string, string][], order: typeof rpmOrder, command: 
   );
 }
 
-test.skipIf(whyNot("rpm"))("versions have the order of the real rpm", () => {
+test.skipIf(whyNot("rpm"))("versions have the order of the real rpm", async () => {
   const lua = `%{lua: for line in io.lines() do local a, b = line:match("(%S+) (%S+)"); print(rpm.vercmp(a, b) .. " ") end}`;
-  expectSame(pairsWith([".", "_", "+", "~", "^"]), rpmOrder, ["rpm", "--eval", lua]);
+  expectSame(await pairsWith([".", "_", "+", "~", "^"]), rpmOrder, ["rpm", "--eval", lua]);
 });
 
-test.skipIf(whyNot("dpkg"))("versions have the order of the real dpkg", () => {
+test.skipIf(whyNot("dpkg"))("versions have the order of the real dpkg", async () => {
   const is = (relation: string) => `dpkg --compare-versions "$a" ${relation} "$b"`;
   const loop = `while read a b; do if ${is("lt")}; then echo -1; elif ${is("gt")}; then echo 1; else echo 0; fi; done`;
-  expectSame(pairsWith([".", "+", "~"]), dpkgOrder, ["sh", "-c", loop]);
+  expectSame(await pairsWith([".", "+", "~"]), dpkgOrder, ["sh", "-c", loop]);
 });

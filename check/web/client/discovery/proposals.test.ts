@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readPage } from "./html.js";
 import { proposalsOfApi, takesBasic } from "./openapi.js";
@@ -91,7 +91,7 @@ test("a form is filled in as a browser would send it, and other sites are left a
 });
 
 // An exception here would end the search, and be blamed on Orrery.
-test("nothing that a server sends makes a source throw", () => {
+test("nothing that a server sends makes a source throw", async () => {
   const keys =
     "paths /a post get requestBody content application/json schema $ref properties required allOf oneOf items type enum parameters servers minLength".split(
       " ",
@@ -118,7 +118,7 @@ test("nothing that a server sends makes a source throw", () => {
       ),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(node, node, html, (api, schema, parts) => {
       const post = { requestBody: { content: { "application/json": { schema } } } };
       const proposals = [

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Reply, replyFromText } from "../../../client/protocols.js";
 import type { Call } from "../recording/index.js";
@@ -64,10 +64,10 @@ test("a small number is never followed, because a priority may equal an id", asy
   expect(`${(await replayed(":2", ":3", ...rows))?.body}`).toBe("priority=2");
 });
 
-test("a request keeps its bytes unless a field changes", () => {
+test("a request keeps its bytes unless a field changes", async () => {
   const types = fc.constantFrom("", "multipart/form-data; boundary=b");
   const bodies = fc.oneof(fc.uint8Array(), fc.json(), fc.webQueryParameters(), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.webPath(),
       fc.webQueryParameters(),

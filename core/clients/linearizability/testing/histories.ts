@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { CasRegisterInput, CasRegisterOutput, History, Model, Operation } from "../index.js";
 import type { EtcdOperation, EtcdOutput, EtcdRequest, EtcdResult } from "./etcd-types.js";
 import type { KeyValueInput, KeyValueOutput } from "./key-value.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { addRange, type RangeNode, type RangeTree, removeRange, stab } from "./ranges.js";
 
@@ -18,8 +18,8 @@ function depth(node: RangeNode): number {
   return 1 + Math.max(left, right);
 }
 
-test("the tree finds all ranges that contain a key, and stays balanced", () => {
-  fc.assert(
+test("the tree finds all ranges that contain a key, and stays balanced", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), key, (steps, asked) => {
       let tree: RangeTree = null;
       let next = 1;

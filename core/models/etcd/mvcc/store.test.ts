@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { produce } from "immer";
 import { expect, test } from "vitest";
 import { runs } from "../../../kernel/testing/sample.js";
@@ -87,8 +87,8 @@ function states(list: readonly Change[]): readonly ReadonlyMap<string, KeyValue>
   return all;
 }
 
-test("every revision since the last compaction returns its keys in order, with their number", () => {
-  fc.assert(
+test("every revision since the last compaction returns its keys in order, with their number", async () => {
+  await fc.assert(
     fc.property(changes, key, key, fc.nat({ max: 20 }), (list, from, end, limit) => {
       const store = createMvcc();
       make(store, list, ETCD_34);
@@ -110,8 +110,8 @@ test("every revision since the last compaction returns its keys in order, with t
   );
 });
 
-test("a compaction keeps the same rows as a simple one that visits every key", () => {
-  fc.assert(
+test("a compaction keeps the same rows as a simple one that visits every key", async () => {
+  await fc.assert(
     fc.property(changes, fc.constantFrom(ETCD_34, ETCD_36), (list, profile) => {
       const store = createMvcc();
       make(store, list, profile);
@@ -129,8 +129,8 @@ test("a compaction keeps the same rows as a simple one that visits every key", (
   );
 });
 
-test("a store restored from its image has the same content and hash, and an image never changes", () => {
-  fc.assert(
+test("a store restored from its image has the same content and hash, and an image never changes", async () => {
+  await fc.assert(
     fc.property(changes, changes, (list, more) => {
       const store = createMvcc();
       make(store, list, ETCD_34);
@@ -148,8 +148,8 @@ test("a store restored from its image has the same content and hash, and an imag
   );
 });
 
-test("under immer the same changes give the same store, and keep the previous one intact", () => {
-  fc.assert(
+test("under immer the same changes give the same store, and keep the previous one intact", async () => {
+  await fc.assert(
     fc.property(changes, changes, (list, more) => {
       const store = createMvcc();
       make(store, list, ETCD_36);

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sha1Hex } from "../../../kernel/index.js";
 import { clusterIdOf, memberIdOf, raftIdOf } from "./membership.js";
@@ -16,8 +16,8 @@ test("raft ids are safe integers in the order of the ids", () => {
   expect(raftIdOf("8e9e05c52164694d")).toBeGreaterThan(raftIdOf("8211f1d0f64f3269"));
 });
 
-test("SHA-1 agrees with the platform's on any bytes", () => {
-  fc.assert(
+test("SHA-1 agrees with the platform's on any bytes", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       const text = String.fromCharCode(...bytes);
       expect(sha1Hex(text)).toBe(createHash("sha1").update(bytes).digest("hex"));

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { directoryNode, fileNode, listNode, PARKED, type V2TreeNode } from "./tree.js";
 
-test("sorted listings are ordered by key, whatever the number and order of the children", () => {
+test("sorted listings are ordered by key, whatever the number and order of the children", async () => {
   // Small and large directories are sorted by different means; both lie around sixteen children.
   const names = fc.uniqueArray(fc.stringMatching(/^[-a-z0-9.@A]{1,3}$/), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(names, (list) => {
       const directory = directoryNode("/d", 1);
       for (const name of list) directory.children?.set(name, fileNode(`/d/${name}`, name, 2));
@@ -27,10 +27,10 @@ test("a directory shows its own expiration together with its children", () => {
   expect(listNode(directory, false, true, 1_500_000)).toEqual(dying);
 });
 
-test("a large directory is listed as a copy of it is, whatever has changed since its last listing", () => {
+test("a large directory is listed as a copy of it is, whatever has changed since its last listing", async () => {
   const name = fc.nat(90).map((i) => (i % 30 === 0 ? `_${i}` : `m${i}`));
   const step = fc.tuple(name, fc.constantFrom("delete", "set", "add", "ttl", "park", "expire"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), (steps) => {
       const directory = directoryNode("/d", 1);
       const children = directory.children as Map<string, V2TreeNode>;

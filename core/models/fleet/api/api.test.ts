@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { runs } from "../../../kernel/testing/sample.js";
 import { toBytes } from "../../../text/go/index.js";
@@ -349,9 +349,9 @@ describe("pages", () => {
     expect(pageOf(long, { limit: 100, page: 656 }, false)?.items).toHaveLength(100);
   });
 
-  test("are read as they are written", () => {
+  test("are read as they are written", async () => {
     const number = fc.integer({ min: 1, max: 65_535 });
-    fc.assert(
+    await fc.assert(
       fc.property(number, number, (limit, page) => {
         const text = pageTokenText({ limit, page });
         expect(readPageToken([text], limit)).toEqual({ ok: true, token: { limit, page } });
@@ -379,10 +379,10 @@ const BODIES = fc.oneof(
 );
 
 // Would have caught a body that throws inside the server.
-test("whatever a client sends is answered, in JSON", () => {
+test("whatever a client sends is answered, in JSON", async () => {
   const methods = fc.constantFrom("GET", "PUT", "DELETE", "PATCH", "POST");
   const paths = ["units/a.service", "units", "machines", "state", "state/a.service", "x"];
-  fc.assert(
+  await fc.assert(
     fc.property(methods, fc.constantFrom(...paths), BODIES, fc.boolean(), (...drawn) => {
       const [method, path, text, there] = drawn;
       const registry = new Registry("fixed");

@@ -66,9 +66,9 @@ function stateOf(profile: FleetProfile): FleetState {
 // reading could not be used, and a cache that an agent of the same fleetd has changed meanwhile.
 test.each<FleetProfile>(["faithful", "documented", "fixed"])(
   "profile %s: what was read before changes neither decisions nor state",
-  (profile) => {
+  async (profile) => {
     const fixes = FLEET_FIXES[profile];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(reading, { maxLength: 12 }), (readings) => {
         const kept = stateOf(profile);
         let entries: readonly JobEntry[] = [];

@@ -93,8 +93,8 @@ function agentReads(state: FleetState, registry: Registry): void {
 // that has come back.
 test.each<FleetProfile>(["faithful", "fixed"])(
   "profile %s: a reading is the same, whatever is remembered of readings before",
-  (profile) => {
-    fc.assert(
+  async (profile) => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.record({

@@ -184,9 +184,9 @@ function permutations(counts: readonly number[], seed: number): number[][] {
 // metadata that it has no more, and a unit that is thought to fit nowhere after there is room.
 test.each<FleetProfile>(["faithful", "documented", "fixed"])(
   "profile %s: told only what changes, the engine decides as it does from the whole cluster",
-  (profile) => {
+  async (profile) => {
     const fixes = FLEET_FIXES[profile];
-    fc.assert(
+    await fc.assert(
       fc.property(lives, ([machines, units, turns]) => {
         const registry = new Registry();
         const engine = new IncrementalEngine(fixes);
@@ -279,13 +279,13 @@ test("a global that comes in when a unit leaves takes the place of another in th
 });
 
 // Would catch a star that reaches over a slash.
-test("a remembered glob matches what the glob matches", () => {
+test("a remembered glob matches what the glob matches", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "b", "-", "/", "."), maxLength: 6 });
   const glob = fc.string({
     unit: fc.constantFrom("a", "b", "-", "*", "*", "?", "[ab]", "/", "\\"),
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(glob), fc.array(text), (globs, names) => {
       const memory = new GlobMemory();
       for (const name of [...names, ...names]) {

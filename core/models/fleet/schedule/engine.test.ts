@@ -171,8 +171,8 @@ function orders(cluster: ClusterState): fc.Arbitrary<number[][]> {
 }
 
 // Would catch an index of units per machine that kept a unit after it was moved away.
-test("the fast pass gives one of the outcomes of the plain one, whatever the order", () => {
-  fc.assert(
+test("the fast pass gives one of the outcomes of the plain one, whatever the order", async () => {
+  await fc.assert(
     fc.property(
       clusters.chain((cluster) => fc.tuple(fc.constant(cluster), orders(cluster))),
       ([cluster, order]) => {
@@ -185,8 +185,8 @@ test("the fast pass gives one of the outcomes of the plain one, whatever the ord
 });
 
 // Would catch a claim that a single task leaves no choice, while its unit has a follower.
-test("if a pass does not depend on the order, every order has the same outcome", () => {
-  fc.assert(
+test("if a pass does not depend on the order, every order has the same outcome", async () => {
+  await fc.assert(
     fc.property(clusters, (cluster) => {
       const listed = reconcilePass(cluster, listedOrder(cluster));
       if (orderMatters(cluster, listed)) return;
@@ -214,8 +214,8 @@ function afterPass(cluster: ClusterState, tasks: readonly EngineTask[]): Cluster
 }
 
 // Caught a replaced unit that was placed again, one pass later, on the machine it had just left.
-test("profile fixed: passes come to rest, whatever the cluster and however long units take to stop", () => {
-  fc.assert(
+test("profile fixed: passes come to rest, whatever the cluster and however long units take to stop", async () => {
+  await fc.assert(
     fc.property(clusters, (start) => {
       let cluster = start;
       let tasks: readonly EngineTask[] = [];

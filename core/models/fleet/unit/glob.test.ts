@@ -53,9 +53,9 @@ test("a malformed glob matches nothing", () => {
 });
 
 // Would catch a matcher that took the last chunk for matched before the end of the name.
-test("a star stands for any text without a slash", () => {
+test("a star stands for any text without a slash", async () => {
   const text = fc.stringMatching(/^[a-c.@]{0,6}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, text, (head, middle, tail) => {
       expect(globMatches(`${head}*${tail}`, head + middle + tail)).toBe(true);
     }),

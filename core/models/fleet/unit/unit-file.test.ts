@@ -59,14 +59,14 @@ test("bytes that are not UTF-8 survive in values", () => {
 });
 
 // Would catch a serializer that lost the blank line between sections.
-test("options are unchanged after they are written and read again", () => {
+test("options are unchanged after they are written and read again", async () => {
   const word = fc.stringMatching(/^[a-z]{1,6}$/);
   const option = fc.record({
     section: word,
     name: word,
     value: fc.stringMatching(/^[a-z]( ?[a-z"%=]){0,9}$/),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(option, { maxLength: 12 }), (options) => {
       const once = unit(serializeOptions(options));
       expect(once.serialized).toBe(serializeOptions(options));
@@ -75,8 +75,8 @@ test("options are unchanged after they are written and read again", () => {
   );
 });
 
-test("text and bytes convert into each other", () => {
-  fc.assert(
+test("text and bytes convert into each other", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 0x10_ffff })), (runes) => {
       const text = String.fromCodePoint(...runes);
       expect(toBytes(text)).toBe(Buffer.from(text, "utf8").toString("latin1"));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, MINUTE, SECOND } from "../../../kernel/index.js";
 import { runs } from "../../../kernel/testing/sample.js";
@@ -125,9 +125,9 @@ test("UTC and its aliases are recognized as time zones, and others are not UTC",
   expect([utc("daily Europe/Berlin"), utc("daily CET")]).toEqual([false, false]);
 });
 
-test("each day follows the one before it", () => {
+test("each day follows the one before it", async () => {
   expect(fieldsOf(0)).toEqual([1970, 1, 1, 0, 0, 0]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 84_005 }), (days) => {
       const [year, month, day] = fieldsOf(days * DAY);
       const leap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
@@ -152,8 +152,8 @@ const events = fc
   )
   .map((parts) => parts.join(""));
 
-test("the normal form of an event means the same, and elapses move on", () => {
-  fc.assert(
+test("the normal form of an event means the same, and elapses move on", async () => {
+  await fc.assert(
     fc.property(events, fc.integer({ min: 0, max: 7e15 }), (text, after) => {
       const spec = parseCalendar(text);
       if (spec === null) return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Micros } from "../../../kernel/index.js";
 import {
@@ -81,11 +81,11 @@ test("each denial names its rule", () => {
 });
 
 // Catches an earliest time that is too late or too early by a rounding.
-test("the earliest time of a denial is exact", () => {
+test("the earliest time of a denial is exact", async () => {
   const rows = fc
     .uniqueArray(fc.integer({ min: 1, max: 400 }), { maxLength: 6 })
     .map((hours) => hours.sort((a, b) => a - b).map((h, i) => [`${h} hours`, 1 + 15 * i] as const));
-  fc.assert(
+  await fc.assert(
     fc.property(rows, rows, fc.nat(2047), fc.nat(500), (first, second, seed, hours) => {
       const manifest = publish(publish(EMPTY, "1.1.0", first), "1.2.0", second);
       const now = START + hours * HOUR;
@@ -110,8 +110,8 @@ test("a manifest survives being written and read", () => {
   expect(parseManifest(formatManifest(manifest))).toEqual({ ok: true, manifest });
 });
 
-test("times survive being written and read, whatever the year", () => {
-  fc.assert(
+test("times survive being written and read, whatever the year", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: -8_000_000_000_000, max: 8_000_000_000_000 }),
       fc.nat(999_999_999),

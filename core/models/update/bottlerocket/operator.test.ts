@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Machine, MINUTE, stepImmutable } from "../../../kernel/index.js";
 import { runs } from "../../../kernel/testing/sample.js";
@@ -70,9 +70,9 @@ test("after a rollback the node is drained again, counts as failed, and others g
 });
 
 // Catches an operator that forgets a node whose answer is lost, and one that begins too many.
-test("nodes that lose power at any moment are all updated in the end, never too many at once", () => {
+test("nodes that lose power at any moment are all updated in the end, never too many at once", async () => {
   const cuts = fc.array(fc.record({ host: fc.nat(2), after: fc.nat(60) }), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(cuts, fc.integer({ min: 1, max: 3 }), (losses, maxConcurrent) => {
       const cluster = new Cluster({ maxConcurrent });
       const left = [...losses];

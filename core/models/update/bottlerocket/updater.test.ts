@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HOUR, MINUTE, SECOND } from "../../../kernel/index.js";
 import { bootOutcome, isEligible, nextBoot, SLOT_ORDER } from "../index.js";
@@ -60,9 +60,9 @@ test("a version that doesn't boot is tried once, then the old one runs", () => {
 });
 
 // Catches a slot that keeps its flags while it is written, and one that is selected too early.
-test("a power cut at any effect leaves a slot that boots, and the update succeeds afterwards", () => {
+test("a power cut at any effect leaves a slot that boots, and the update succeeds afterwards", async () => {
   const cuts = fc.array(fc.nat(30), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(cuts, fc.boolean(), (pauses, second) => {
       const cluster = new Cluster();
       const host = cluster.addHost("a");

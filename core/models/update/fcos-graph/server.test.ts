@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, SECOND, stepInPlace } from "../../../kernel/index.js";
 import { fcosGraph } from "../index.js";
@@ -21,7 +21,7 @@ function graphOf(rollout: fcosGraph.Rollout | null): fcosGraph.Graph {
   return buildGraph(releases.releases, updates, { basearch: "x86_64", oci: false });
 }
 
-test("`visibleFrom` names the first second at which a host sees a release", () => {
+test("`visibleFrom` names the first second at which a host sees a release", async () => {
   const rollout = fc.record(
     {
       start_epoch: fc.integer({ min: 0, max: 1_000_000 }),
@@ -31,7 +31,7 @@ test("`visibleFrom` names the first second at which a host sees a release", () =
     { requiredKeys: ["start_epoch"] },
   );
   const wariness = fc.double({ min: 0, max: 1, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(rollout, wariness, fc.nat(1_500_000), (file, wary, now) => {
       const graph = graphOf(file);
       const sees = (seconds: number) => visibleGraph(graph, () => wary, seconds).edges.length > 0;

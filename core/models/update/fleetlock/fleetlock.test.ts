@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { stepInPlace } from "../../../kernel/index.js";
 import { toBytes } from "../../../text/go/index.js";
@@ -112,13 +112,13 @@ test("of two simultaneous requests one fails with a conflict, and changes nothin
 });
 
 // Catches a write that doesn't compare the version, and an answer that is sent before the write.
-test("however requests overlap, hosts that may reboot have a slot, and there are never too many", () => {
+test("however requests overlap, hosts that may reboot have a slot, and there are never too many", async () => {
   const action = fc.record({
     purpose: fc.constantFrom("lock" as const, "unlock" as const),
     host: fc.constantFrom("a", "b", "c", "d"),
     replies: fc.array(fc.nat(7), { maxLength: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(action, { maxLength: 30 }),
       fc.integer({ min: 0, max: 3 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../../kernel/index.js";
 import { runs } from "../../../kernel/testing/sample.js";
@@ -111,8 +111,8 @@ function walk(state: ServiceState, groupId: string, now: Micros): UpdateStats {
 }
 
 // Catches a change of a host that is not counted, and a time after which it should count no more.
-test("the counts that a group keeps are those of a walk over its hosts", () => {
-  fc.assert(
+test("the counts that a group keeps are those of a walk over its hosts", async () => {
+  await fc.assert(
     fc.property(
       history,
       fc.constantFrom("faithful", "fixed"),
@@ -136,8 +136,8 @@ test("the counts that a group keeps are those of a walk over its hosts", () => {
 });
 
 // Catches an earliest time that is too late, so that a planner waits in vain, or too early.
-test("a denied host passes the rule that denied it at the earliest time, and not before", () => {
-  fc.assert(
+test("a denied host passes the rule that denied it at the earliest time, and not before", async () => {
+  await fc.assert(
     fc.property(history, fc.constantFrom("faithful", "fixed"), (steps, profile) => {
       const state = create(profile, 2, false);
       let now = 10 * DAY;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../../kernel/index.js";
 import { runs } from "../../../kernel/testing/sample.js";
@@ -161,8 +161,8 @@ const acts = fc.array(
 );
 
 // Catches a place that is freed while its host is still updating, and a grant that is not counted.
-test("with the fixed profile, grants stay within the policy however requests and replies are delayed", () => {
-  fc.assert(
+test("with the fixed profile, grants stay within the policy however requests and replies are delayed", async () => {
+  await fc.assert(
     fc.property(acts, fc.integer({ min: 1, max: 3 }), (steps, max) => {
       const network = new Network(max);
       for (const [act, index, wait] of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../../kernel/index.js";
 import {
@@ -129,8 +129,8 @@ test("a wave for some machines has no place for others", () => {
 });
 
 // Catches a throttle that ends too late, and a service that lets the same hosts be first each time.
-test("with a throttle, the share grows in a straight line, in another order for each version", () => {
-  fc.assert(
+test("with a throttle, the share grows in a straight line, in another order for each version", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 1_000_000 }),
       fc.integer({ min: 1, max: 30 * DAY }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   DAY,
@@ -415,8 +415,8 @@ const config = (profile: "faithful" | "fixed", grantLatency: Micros, safeMode: b
   });
 
 // Catches a step that depends on identity or on a part of the state it was not given as a draft.
-test("the service behaves the same in place and under immer, for any requests", () => {
-  fc.assert(
+test("the service behaves the same in place and under immer, for any requests", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(stimulus, fc.nat(3)), { maxLength: 40, size: "max" }),
       fc.constantFrom("faithful", "fixed"),
@@ -442,8 +442,8 @@ test("the service behaves the same in place and under immer, for any requests", 
 });
 
 // Catches a path around the policy: a grant that is not counted, or counted after the next one.
-test("the fixed service never has more hosts in progress than its maximum, whatever hosts say", () => {
-  fc.assert(
+test("the fixed service never has more hosts in progress than its maximum, whatever hosts say", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(stimulus, fc.nat(30)), { maxLength: 60, size: "max" }),
       (script) => {

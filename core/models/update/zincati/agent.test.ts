@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND, stepImmutable } from "../../../kernel/index.js";
 import { runs } from "../../../kernel/testing/sample.js";
@@ -57,7 +57,7 @@ const STRATEGIES = {
   hourly: { kind: "periodic", schedule: HOURLY },
 } as const;
 
-test("a restart at any moment doesn't change where a host ends", () => {
+test("a restart at any moment doesn't change where a host ends", async () => {
   const disturbance = fc.record({
     at: fc.integer({ min: 0, max: 4 * 3_600 }),
     index: fc.nat({ max: 2 }),
@@ -67,7 +67,7 @@ test("a restart at any moment doesn't change where a host ends", () => {
     minLength: 1,
     maxLength: 3,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(strategies, fc.array(disturbance, { maxLength: 12 }), (names, disturbances) => {
       const world = new World(streamOf(["1", "2", "3"], ["2"]));
       const hosts = names.map((name, i) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../kernel/testing/sample.js";
 import { type ZoneTable, zincati } from "../index.js";
@@ -49,7 +49,7 @@ test("a window in the hour that summer time skips opens a week later", () => {
   expect(zincati.nextTime(schedule, true, MONDAY)).toBe(opens);
 });
 
-test("nextTime finds the same times as a look at every minute", () => {
+test("nextTime finds the same times as a look at every minute", async () => {
   const window = fc.record({
     days: fc.subarray(["Mon", "Tue", "Wed", "Sun"], { minLength: 1 }),
     start_time: fc.tuple(fc.nat(23), fc.nat(59)).map(([hour, minute]) => `${hour}:${minute}`),
@@ -59,7 +59,7 @@ test("nextTime finds the same times as a look at every minute", () => {
     from: fc.integer({ min: 0, max: 300 }).map((hours) => MONDAY + hours * HOUR),
     offset: fc.constantFrom(-HOUR, 0, 1_800, HOUR),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(window, { minLength: 1, maxLength: 3 }),
       fc.array(change, { maxLength: 2 }),

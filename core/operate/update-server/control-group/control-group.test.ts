@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MINUTE, stepInPlace } from "../../../kernel/index.js";
 import { runs, sampled } from "../../../kernel/testing/sample.js";
@@ -163,8 +163,8 @@ const goodRollouts = fc
     return { ...crowd, outage: { from, to: from + downFor } };
   });
 
-test("at most one good rollout in a hundred halts, with churn, sleepers, failed downloads and outages", () => {
-  const crowds = fc.sample(goodRollouts, runs(10));
+test("at most one good rollout in a hundred halts, with churn, sleepers, failed downloads and outages", async () => {
+  const crowds = await fc.sample(goodRollouts, { numRuns: runs(10) });
   const halted = crowds.filter((crowd) => runCrowd(crowd).rollout.status === "halted");
   expect(halted.length, JSON.stringify(halted)).toBeLessThanOrEqual(crowds.length / 100);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MINUTE } from "../../../kernel/index.js";
 import type { NodeRequest } from "../../rollout/index.js";
@@ -249,7 +249,7 @@ const fleets = fc.integer({ min: 1, max: 6 }).chain((size) => {
   });
 });
 
-test("every fleet reboots, and loses neither its quorum nor a last replica that a wait would save", () => {
+test("every fleet reboots, and loses neither its quorum nor a last replica that a wait would save", async () => {
   const promises = fc.property(fleets, ({ names, slots, outages, ...layout }) => {
     const group = { name: "default", slots, gates: [], etcd: [] };
     const service = new Draining({ kind: "put-reboot-group", group });
@@ -291,7 +291,7 @@ test("every fleet reboots, and loses neither its quorum nor a last replica that 
     }
     expect([...backAt.keys()].sort()).toEqual(names);
   });
-  fc.assert(promises, { numRuns: 100 });
+  await fc.assert(promises, { numRuns: 100 });
 });
 
 test("a canary that cannot be drained lets one other host go first, and then needs a place again", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../kernel/index.js";
 import { type Change, firstChanges, type ServerStimulus } from "../index.js";
 import { byAda, FCOS, FLATCAR, fleetLock, graph, omaha } from "./questions.js";

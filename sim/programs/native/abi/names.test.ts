@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { bytesOfName, textOfName } from "./names.js";
 
@@ -7,8 +7,8 @@ const PIECE = fc.oneof(
   fc.string({ unit: "binary", maxLength: 2 }).map((text) => Buffer.from(text)),
 );
 
-test("any bytes come back as they were, and UTF-8 is ordinary text", () => {
-  fc.assert(
+test("any bytes come back as they were, and UTF-8 is ordinary text", async () => {
+  await fc.assert(
     fc.property(fc.array(PIECE), (pieces) => {
       const bytes = Buffer.concat(pieces);
       expect(bytesOfName(textOfName(bytes))).toEqual(bytes);

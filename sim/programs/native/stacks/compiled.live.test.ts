@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
@@ -85,7 +85,7 @@ describe.skipIf(whyNot("cc"))("C", () => {
     expect((await siteAfter(CC, "sh -c 'cp app copy; ./copy'")).place).toBe("flush");
   });
 
-  test("a damaged file neither throws nor hangs", () => {
+  test("a damaged file neither throws nor hangs", async () => {
     build(folder, FILES, `${CC} -g -O2`);
     const whole = readFileSync(at("app"));
     const { elf } = new Binary("app", Reader.of(whole));
@@ -105,7 +105,7 @@ describe.skipIf(whyNot("cc"))("C", () => {
           expect(text.startsWith(folder)).toBe(false);
       }
     });
-    fc.assert(survives, { numRuns: 300 });
+    await fc.assert(survives, { numRuns: 300 });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createGenerator, nextBelow, SECOND } from "../../../../core/kernel/index.js";
 import { runs } from "../../../../core/kernel/testing/sample.js";
@@ -84,16 +84,16 @@ const outages = fc.tuple(
 const forAll = (holds: (given: [number, number, number]) => void) =>
   fc.assert(fc.property(outages, holds), { numRuns: runs(300) });
 
-test("each fault that an outage makes lasts for a time, and ends with the outage at the latest", () => {
-  forAll((given) => {
+test("each fault that an outage makes lasts for a time, and ends with the outage at the latest", async () => {
+  await forAll((given) => {
     const { made } = outageAmong(...given);
     expect(made.length).toBeGreaterThan(0);
     for (const { at, until } of made) expect([until > at, until <= LENGTH]).toEqual([true, true]);
   });
 });
 
-test("no link is cut for more than 20 s, also if two victims take turns", () => {
-  forAll((given) => {
+test("no link is cut for more than 20 s, also if two victims take turns", async () => {
+  await forAll((given) => {
     const cuts = outageAmong(...given).made.filter((each) => each.kind === "partition");
     const latest = new Map<string, { since: number; until: number }>();
     for (const { from, to, at, until } of cuts)
@@ -117,14 +117,14 @@ test("among five servers, the victims are two", () => {
   expect(new Set(sizes)).toEqual(new Set([2]));
 });
 
-test("an outage that keeps the servers running ends no process", () => {
-  forAll((given) => {
+test("an outage that keeps the servers running ends no process", async () => {
+  await forAll((given) => {
     const kinds = outageAmong(...given, { keepsRunning: true }).made.map(({ kind }) => kind);
     expect(kinds.filter((kind) => /crash|kill|stop/.test(kind))).toEqual([]);
   });
 });
 
-test("after a damaged file, each of the next moves cuts off a minority of the other servers", () => {
+test("after a damaged file, each of the next moves cuts off a minority of the other servers", async () => {
   const given = fc.tuple(fc.integer({ min: 3, max: 7 }), fc.nat(9999));
   const holds = ([size, draw]: [number, number]) => {
     const { world, made, send, confirm, damage, advance } = stage();
@@ -144,7 +144,7 @@ test("after a damaged file, each of the next moves cuts off a minority of the ot
     expect(victims.flat()).not.toContain(0);
     expect(new Set(victims.map(([first]) => first)).size).toBeGreaterThan(1);
   };
-  fc.assert(fc.property(given, holds), { numRuns: runs(100) });
+  await fc.assert(fc.property(given, holds), { numRuns: runs(100) });
 });
 
 test("a limit of moves keeps those moves, and ends the outage in place of the next", () => {

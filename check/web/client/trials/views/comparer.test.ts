@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Comparer, differenceLines, keyOf, lookOf, type State, valueFor } from "./index.js";
 
@@ -113,8 +113,8 @@ test("it is never learned that our own word may be missing", () => {
   expect(new Comparer().learn(notes(10), notes(20, 0))).toMatchObject([{ aspect: "word" }]);
 });
 
-test("any body equals itself under another key, and a further word of ours is a difference", () => {
-  fc.assert(
+test("any body equals itself under another key, and a further word of ours is a difference", async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.jsonValue(),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../../../kernel/testing/sample.js";
 import {
@@ -28,8 +28,8 @@ const table: fc.Arbitrary<PartitionTable> = fc
     partitions: [...partitions, last],
   }));
 
-test("a power cut after any write leaves the old table or the new one", () => {
-  fc.assert(
+test("a power cut after any write leaves the old table or the new one", async () => {
+  await fc.assert(
     fc.property(table, table, (old, changed) => {
       const image = new Uint8Array(BLOCKS * 512);
       writeBlocks(image, writesOf(old, image));
@@ -45,12 +45,12 @@ test("a power cut after any write leaves the old table or the new one", () => {
   );
 });
 
-test("anything else is no table", () => {
+test("anything else is no table", async () => {
   const image = new Uint8Array(BLOCKS * 512);
   const nothing = { table: null, primary: false, backup: false };
   expect(readTable(image)).toEqual(nothing);
   expect(readTable(new Uint8Array(0))).toEqual(nothing);
-  fc.assert(
+  await fc.assert(
     fc.property(table, fc.nat(BLOCKS * 512 - 1), (written, at) => {
       const damaged = new Uint8Array(BLOCKS * 512);
       writeBlocks(damaged, writesOf(written, damaged));

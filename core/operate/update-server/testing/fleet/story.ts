@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HOUR, MINUTE, type Micros } from "../../../../kernel/index.js";
 import type { NebraskaPolicy } from "../../../../models/update/index.js";
 import type { Arch } from "../../index.js";

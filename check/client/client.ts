@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import { type Generator, type Micros, nextBelow } from "../../core/kernel/index.js";
+import type { FactData, LoggedKind } from "../../core/view/index.js";
 import { ProgramNetwork } from "../../sim/programs/net/index.js";
 import { type Pods, podsOf } from "../../sim/programs/pods/index.js";
 import type { Process } from "../../sim/programs/runtime/index.js";
@@ -126,8 +127,8 @@ export class Client implements Sender {
     return new Promise((resume) => this.process.enter(resume, this.now + Math.max(0, time)));
   }
 
-  record(kind: string, data: Readonly<Record<string, unknown>>): void {
-    this.process.run.record(this.process.host, kind, { unit: "", ...data });
+  record<Kind extends LoggedKind>(kind: Kind, data: FactData<Kind, "unit">): void {
+    this.process.run.record<LoggedKind>(this.process.host, kind, { unit: "", ...data });
   }
 
   /** Makes a claim for a ready-made property. */

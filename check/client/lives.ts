@@ -1,7 +1,7 @@
 /** Follows the processes of the servers, for a client that must say why nobody answers it. */
 import { stripVTControlCharacters } from "node:util";
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
-import { type Fields, fieldsOf, textOf } from "../../core/view/index.js";
+import { type FactFields, typedFact } from "../../core/view/index.js";
 import { LastWords, type OutageCause } from "../../sim/runs/index.js";
 import {
   dependenciesOf,
@@ -50,8 +50,11 @@ interface Life {
 /** These stop a process in order, whatever status it then has. */
 const STOPS: readonly Fault["kind"][] = ["stop-unit", "recreate-container", "restart-engine"];
 
-/** @param fields - of the fact `program.left-down` */
-function whyLeftDown(host: string, ending: string, fields: Fields): OutageCause {
+function whyLeftDown(
+  host: string,
+  ending: string,
+  fields: FactFields<"program.left-down">,
+): OutageCause {
   const policy = fields.policy === "no" ? "no restart policy" : `restart: ${fields.policy}`;
   const event = fields.after === "reboot" ? "is not started after a reboot" : "is not restarted";
   const exit = fields.after === "reboot" ? "" : `exited with ${ending}, and `;
@@ -82,10 +85,11 @@ export class Lives {
     this.#scenario = client.process.run.simulation.scenario;
   }
 
-  fact({ kind, host, at, data }: LogRecord): void {
+  fact(record: LogRecord): void {
     // A node has many containers, and their kubelet follows them.
     if (this.client.pods !== undefined) return;
-    const fields = fieldsOf(data);
+    const { host, at, data } = record;
+    const { kind, fields } = typedFact(record);
     const life = this.#lives.get(host);
     // Only the simulator records this kind.
     if (kind === "fault.begin") this.#faultBegan((data as { readonly fault: Fault }).fault);
@@ -104,7 +108,7 @@ export class Lives {
         exit: "",
       };
       const own = { step: "", error: "", words: new LastWords(), startedAt: at, isRunning: true };
-      this.#lives.set(host, { ...earlier, ...own, module: textOf(fields, "module") });
+      this.#lives.set(host, { ...earlier, ...own, module: fields.module });
     }
     if (life === undefined) return;
     if (kind === "program.held")
@@ -120,13 +124,13 @@ export class Lives {
       if (fields.status === "unhealthy")
         this.#unhealthy.set(
           host,
-          `${host} is unhealthy: ${textOf(fields, "text") || "its test printed nothing"}`,
+          `${host} is unhealthy: ${fields.text || "its test printed nothing"}`,
         );
       else this.#unhealthy.delete(host);
     }
-    if (kind === "program.step") life.step = fields.isLast ? "" : textOf(fields, "module");
+    if (kind === "program.step") life.step = fields.isLast ? "" : fields.module;
     if (kind === "program.printed") {
-      const printed = textOf(fields, "text");
+      const printed = fields.text;
       // Many loggers print colours without a terminal too.
       const text = printed.includes("\x1b") ? stripVTControlCharacters(printed) : printed;
       life.words.add(text);
@@ -147,9 +151,9 @@ export class Lives {
       this.#stopping.add(this.client.process.run.simulation.name(fault.host));
   }
 
-  #ended(host: string, life: Life, fields: Fields): void {
-    const error = textOf(fields, "error");
-    const status = `status ${fields.code ?? fields.signal}`;
+  #ended(host: string, life: Life, fields: FactFields<"program.ended">): void {
+    const { error } = fields;
+    const status = `status ${fields.code ?? (fields.signal || fields.reason)}`;
     const last = life.words.last && `"${life.words.last}"`;
     const cause = life.complaints.latest || last;
     const ending = error || `${status}${cause && ` after ${cause}`}`;
@@ -167,7 +171,7 @@ export class Lives {
     if (this.#isOwnExit(host, fields)) life.exit ||= ending;
   }
 
-  #isOwnExit(host: string, { reason, code }: Fields): boolean {
+  #isOwnExit(host: string, { reason, code }: FactFields<"program.ended">): boolean {
     if (reason !== "error" && reason !== "exit") return false;
     // A server may give up with the status 0 too.
     return !this.#stopping.has(host) && (code !== 0 || !this.#repeating.has(host));

@@ -111,6 +111,6 @@ export class Operator {
       .filter((name) => name !== client.workload.host);
     if (!names.some((name) => name === server))
       throw new TypeError(`${isRemoved ? "removed" : "added"} needs one of ${names.join(", ")}`);
-    client.record("program.member", { server, isRemoved });
+    client.record("program.member", { server: String(server), isRemoved });
   }
 }

@@ -82,6 +82,7 @@ export {
   ETCD_UNIT,
   FACT_DESCRIPTIONS,
   FACT_KINDS,
+  type FactData,
   type FactFields,
   factFields,
   factSentence,

@@ -24,7 +24,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export function factOf(
   request: ClientRequest,
   reply: ClientReply,
-): { readonly kind: string; readonly data: Fields } | null {
+): { readonly kind: "program.read" | "program.wrote"; readonly data: Fields } | null {
   if (!("result" in reply)) return null;
   if (isWrite(request)) return { kind: "program.wrote", data: describeWrite(request, reply) };
   if (request.op !== "kv-range" || request.serializable !== true) return null;

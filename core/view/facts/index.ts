@@ -10,7 +10,8 @@
  * },
  * ```
  *
- * `typed.ts` gives the data of a fact its type, by the fields that `shapes.ts` lists for its kind.
+ * `typed.ts` gives the data of a fact its type, by the fields that `shapes.ts` lists for its kind. Its `FactData` makes
+ * the runtime of programs write those fields.
  *
  * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
  */
@@ -53,7 +54,7 @@ export {
   type LoggedKind,
 } from "./table.js";
 export { UPDATE_AGENT } from "./troubles.js";
-export { type FactFields, factFields, type TypedFact, typedFact } from "./typed.js";
+export { type FactData, type FactFields, factFields, type TypedFact, typedFact } from "./typed.js";
 export { isLockTaken, withoutPurpose } from "./update.js";
 export {
   haltRuleText,

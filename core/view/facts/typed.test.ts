@@ -1,13 +1,20 @@
 import * as fc from "fast-check";
 import { expect, expectTypeOf, test } from "vitest";
 import { SHAPES } from "./shapes.js";
-import { factFields, typedFact } from "./typed.js";
+import { type FactData, factFields, typedFact } from "./typed.js";
 
 test("a comparison of the kind gives the fields their types", () => {
   const fact = typedFact({ kind: "lock.semaphore", data: { holders: ["a", "b"], max: 2 } });
   if (fact.kind !== "lock.semaphore") throw new Error(`found ${fact.kind}`);
   expectTypeOf(fact.fields.holders).toEqualTypeOf<readonly string[]>();
   expect(fact.fields).toMatchObject({ holders: ["a", "b"], max: 2 });
+});
+
+test("a writer must give the fields that readers use, unless they are optional", () => {
+  type Ended = FactData<"program.ended", "unit">;
+  expectTypeOf({ reason: "killed", pid: 7 }).toExtend<Ended>();
+  expectTypeOf({ cause: "killed" }).not.toExtend<Ended>();
+  expectTypeOf({ reason: "exit", code: "1" }).not.toExtend<Ended>();
 });
 
 test("a field that a log lacks, or has with another type, is empty", () => {

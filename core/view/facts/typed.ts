@@ -15,6 +15,23 @@ export type FactFields<Kind extends LoggedKind> = Kind extends keyof Shapes
   ? Read<Shapes[Kind]>
   : object;
 
+/** Flags, and the fields that are read as optional. */
+type Optional<Of> = {
+  [Field in keyof Of]: "isOptional" extends keyof Of[Field]
+    ? Field
+    : Read<Of>[Field] extends string | number | object
+      ? never
+      : Field;
+}[keyof Of];
+
+type Written<Of, Added> = Omit<Read<Of>, Optional<Of> | (Added & string)> & {
+  readonly [Field in Optional<Of>]?: Read<Of>[Field] | undefined;
+};
+
+/** The data that a writer gives a kind of fact: the fields that readers use, less those that are `Added` later, and any others. */
+export type FactData<Kind extends LoggedKind, Added extends string = never> = Fields &
+  (Kind extends keyof Shapes ? Written<Shapes[Kind], Added> : unknown);
+
 /** A kind with its fields. A comparison of `kind` narrows `fields`. */
 export type TypedFact<Kind extends LoggedKind = LoggedKind, Rest = unknown> = {
   [Each in LoggedKind]: Rest & { readonly kind: Each; readonly fields: FactFields<Each> };

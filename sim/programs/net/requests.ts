@@ -39,7 +39,7 @@ export function clientWrites(client: End<Buffer>, bytes: Buffer): void {
 
 function record(
   { owner: { run, host, unit }, remote }: End<Buffer>,
-  kind: string,
+  kind: "program.abandoned" | "program.request",
   request: Asked & { readonly status?: number },
 ): void {
   const { simulation, at } = run;

@@ -2,6 +2,7 @@ import type { AsyncResource } from "node:async_hooks";
 import type { Packet } from "../../../core/host/index.js";
 import type { Generator, LogRecord, Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { RealContainer } from "../../../core/models/container/index.js";
+import type { FactData, LoggedKind } from "../../../core/view/index.js";
 import type { KeptDisk } from "../../runs/index.js";
 import type { Activity, BatchFault, ContainerSpec, PluginSpec } from "../../scenario/index.js";
 import type { ProgramAct, ProgramInvariant, Simulation } from "../../simulation/index.js";
@@ -54,7 +55,7 @@ export interface ProgramRun {
   /** Hands a packet to a host, without delay or loss, after the present task. Replies go to `Extension.packet`. */
   send(to: NodeIndex, packet: Packet): void;
   /** Records a fact, after the present task. */
-  record(host: string, kind: string, data: Readonly<Record<string, unknown>>): void;
+  record<Kind extends LoggedKind>(host: string, kind: Kind, data: FactData<Kind>): void;
   /** Notes that a process has exchanged data with a peer, so that a check does not call it idle. */
   communicated(process: Process): void;
   /** Tells a fault that waits for it what a program is doing. */

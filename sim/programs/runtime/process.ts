@@ -5,6 +5,7 @@ import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../core/host/index.js";
 import { type Generator, type Micros, type NodeIndex, SECOND } from "../../../core/kernel/index.js";
 import type { RealContainer } from "../../../core/models/container/index.js";
+import type { FactData, LoggedKind } from "../../../core/view/index.js";
 import {
   dependenciesOf,
   isBatch,
@@ -370,11 +371,11 @@ export class SimulatedProcess implements Process {
   }
 
   /** Records a fact of this process, unless it has ended. */
-  note(kind: string, data: Readonly<Record<string, unknown>>): void {
+  note<Kind extends LoggedKind>(kind: Kind, data: FactData<Kind, "unit">): void {
     if (this.isAlive) this.#record(kind, data);
   }
 
-  #record(kind: string, data: Readonly<Record<string, unknown>>): void {
+  #record<Kind extends LoggedKind>(kind: Kind, data: FactData<Kind, "unit">): void {
     const fact: Record<string, unknown> = { unit: this.unit, pid: this.pid, ...data };
     // Many servers print their settings when they start or fail.
     for (const field of ["text", "error"]) {
@@ -382,7 +383,7 @@ export class SimulatedProcess implements Process {
       // Known values come first, because their references say which secret it was.
       if (typeof text === "string") fact[field] = withoutSecrets(this.#secrets.mask(text));
     }
-    this.run.record(this.host, kind, fact);
+    this.run.record<LoggedKind>(this.host, kind, fact);
   }
 
   /** Records that it, or one of its children, ends by a signal of its own making. */

@@ -7,6 +7,7 @@ import {
   type NodeIndex,
   nextBelow,
 } from "../../../core/kernel/index.js";
+import type { FactData, LoggedKind } from "../../../core/view/index.js";
 import { EventQueue } from "../../agenda/index.js";
 import type { Evidence } from "../../runs/index.js";
 import type { Activity } from "../../scenario/index.js";
@@ -282,7 +283,7 @@ export class Run implements ProcessRun {
     this.#pending.push({ kind: "send", node: to, packet });
   }
 
-  record(host: string, kind: string, data: Readonly<Record<string, unknown>>): void {
+  record<Kind extends LoggedKind>(host: string, kind: Kind, data: FactData<Kind>): void {
     if (kind === "program.printed")
       this.tap?.add({ kind: "printed", host, text: String(data.text) });
     this.#pending.push({ kind: "fact", host, fact: kind, data });

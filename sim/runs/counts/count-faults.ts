@@ -1,5 +1,5 @@
 import { type Micros, nameMatches } from "../../../core/kernel/index.js";
-import { fieldsOf } from "../../../core/view/index.js";
+import { factFields, fieldsOf } from "../../../core/view/index.js";
 import { DaemonWorld } from "../../daemons/index.js";
 import { hasMovingOutage, requestedGlobs, wantedFaults } from "../../faults/index.js";
 import { type Fault, faultRow } from "../../scenario/index.js";
@@ -88,13 +88,14 @@ export class FaultCounter {
       if (!this.#simulation.plan.faults.some(({ id }) => id === fault.id))
         this.#made.set(fault.id, fault);
     }
-    const made = kind === "fault.end" && this.#made.get(Number(fieldsOf(data).id));
+    const ended = kind === "fault.end" ? Number(factFields(kind, data).id) : null;
+    const made = ended !== null && this.#made.get(ended);
     if (made) this.#made.set(made.id, { ...made, duration: this.#simulation.at - made.at });
     if (this.#waiting.size === 0) return;
     for (const [id, { fault, since }] of this.#waiting) {
       const hasStruck = this.#strikes(simulation, fault, since, who, kind, data);
       if (hasStruck) this.#struck.push(fault);
-      if (hasStruck || (kind === "fault.end" && fieldsOf(data).id === id)) this.#waiting.delete(id);
+      if (hasStruck || ended === id) this.#waiting.delete(id);
     }
   }
 

@@ -1,8 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import {
-  type Fields,
-  fieldsOf,
-  textOf,
+  type FactFields,
+  typedFact,
   type VersionChange,
   Versions,
 } from "../../../core/view/index.js";
@@ -78,19 +77,19 @@ export class ProgramCounter {
 
   /** Takes the next record. */
   record(record: LogRecord): void {
-    const { kind, at, host, data } = record;
-    if (kind === "fault.begin") this.#faults.begun++;
-    if (kind === "fault.end") {
+    const { at, host } = record;
+    if (record.kind === "fault.begin") this.#faults.begun++;
+    if (record.kind === "fault.end") {
       this.#faults.ended++;
       this.#lastFaultEnd = at;
     }
-    if (!kind.startsWith("program.")) return;
+    if (!record.kind.startsWith("program.")) return;
     this.#excuses.record(record);
-    const fields = fieldsOf(data);
-    const key = `${host} ${textOf(fields, "unit")}`;
+    const { kind, fields } = typedFact(record);
+    const key = `${host} ${"unit" in fields ? fields.unit : ""}`;
     if (kind === "program.started") {
-      this.#loops.started(key, host, textOf(fields, "module"), at);
-      this.#start(key, textOf(fields, "module"), this.#versions.started(host, fields));
+      this.#loops.started(key, host, fields.module, at);
+      this.#start(key, fields.module, this.#versions.started(host, fields));
     }
     if (kind === "program.confirmed") {
       for (const [each, server] of this.#processes)
@@ -106,13 +105,13 @@ export class ProgramCounter {
         return;
       case "program.upgraded":
         // Both versions may have the same interpreter, so that its start has not shown the change.
-        if (!process.isChange) countChange(program, fields.isRollback === true);
+        if (!process.isChange) countChange(program, fields.isRollback);
         return;
       case "program.said":
         program.said++;
         process.hasWorked = true;
         this.#noteWork(program);
-        this.#noteClaim(textOf(fields, "what"), { at, host, unit: textOf(fields, "unit") });
+        this.#noteClaim(fields.what, { at, host, unit: fields.unit });
         return;
       case "program.asserted":
         if (fields.outcome !== "declared") program.hasAsserted = true;
@@ -126,43 +125,43 @@ export class ProgramCounter {
         this.#noteWork(program);
         return;
       case "program.printed":
-        noteWarning(program, textOf(fields, "text"));
-        process.refusal ??= refusalIn(textOf(fields, "text"), program);
-        process.lastLine = textOf(fields, "text").trim() || lastLine;
+        noteWarning(program, fields.text);
+        process.refusal ??= refusalIn(fields.text, program);
+        process.lastLine = fields.text.trim() || lastLine;
         return;
       case "program.file-inherited":
-        program.realFiles = addCalls(program.realFiles, [textOf(fields, "file")]);
+        program.realFiles = addCalls(program.realFiles, [fields.file]);
         return;
       case "program.muted":
-        program.outputLimit = textOf(fields, "limit");
+        program.outputLimit = fields.limit;
         return;
       case "program.randomized":
         program.hasRandomAddresses = true;
         return;
       case "program.cpu":
-        if (fields.isExperimental === true) program.experimentalCpu = textOf(fields, "name");
-        if (fields.hasRealCounter === true) program.hasRealCounter = true;
+        if (fields.isExperimental) program.experimentalCpu = fields.name;
+        if (fields.hasRealCounter) program.hasRealCounter = true;
         return;
       case "program.spun":
-        program.spins = addSpins(program.spins, [textOf(fields, "place")]);
+        program.spins = addSpins(program.spins, [fields.place]);
         return;
       case "program.lacked":
-        if (fields.needsNative) this.beyondEngine ??= { host, what: textOf(fields, "what") };
-        else program.lacked = addCalls(program.lacked, [textOf(fields, "what")]);
+        if (fields.needsNative) this.beyondEngine ??= { host, what: fields.what };
+        else program.lacked = addCalls(program.lacked, [fields.what]);
         return;
       case "program.addon": {
-        const file = [textOf(fields, "file")];
+        const file = [fields.file];
         program.addons = addCalls(program.addons, file);
         if (fields.hasFiles) program.fileAddons = addCalls(program.fileAddons, file);
         if (fields.isStopped) program.stoppedAddons = addCalls(program.stoppedAddons, file);
         return;
       }
       case "program.file-failed":
-        program.diskErrors = addCalls(program.diskErrors, [textOf(fields, "code")]);
+        program.diskErrors = addCalls(program.diskErrors, [fields.code]);
         return;
       case "program.struck":
         this.#noteWork(program);
-        program.points = addPoints(program.points, [{ name: textOf(fields, "point"), struck: 1 }]);
+        program.points = addPoints(program.points, [{ name: fields.point, struck: 1 }]);
         return;
       case "program.ended": {
         const ending = endingOf(fields, this.#seed, lastLine);
@@ -242,15 +241,18 @@ function refusalIn(text: string, { ioAtLoad = [] }: Counts): string | undefined 
   );
 }
 
-function endingOf(fields: Fields, seed: number, lastLine: string): TestedEnding {
-  const reason = textOf(fields, "reason");
+function endingOf(
+  fields: FactFields<"program.ended">,
+  seed: number,
+  lastLine: string,
+): TestedEnding {
   // The fact has an error as one text: `TypeError: x is not a function (app.mjs:6)`.
-  const text = textOf(fields, "error");
+  const { reason, error: text } = fields;
   const [suffix = "", place = ""] = / \(([^()\n]+:\d+)\)$/.exec(text) ?? [];
   const errorClass = /^\w+(?=:)/.exec(text)?.[0];
   return {
     reason,
-    detail: reason === "exit" ? String(fields.code) : (errorClass ?? textOf(fields, "signal")),
+    detail: reason === "exit" ? String(fields.code) : (errorClass ?? fields.signal),
     place,
     count: 1,
     seed,

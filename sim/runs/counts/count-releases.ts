@@ -1,5 +1,5 @@
 import type { LogRecord } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields } from "../../../core/view/index.js";
 import type { Scenario } from "../../scenario/index.js";
 import type { TestedRelease } from "./tested.js";
 
@@ -26,7 +26,7 @@ export class ReleaseCounter {
 
   record({ kind, host, data }: LogRecord): void {
     if (kind !== "host.up") return;
-    const version = textOf(fieldsOf(data), "version");
+    const { version } = factFields(kind, data);
     const before = this.#versions.get(host) ?? version;
     if (before !== version) this.#updated.get(version)?.add(host);
     this.#versions.set(host, version);

@@ -1,5 +1,5 @@
 import type { LogRecord } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields } from "../../../core/view/index.js";
 
 /** Follows the hosts of one run whose servers may crash or stay down. */
 export class Excuses {
@@ -11,9 +11,9 @@ export class Excuses {
   record({ kind, host, data }: LogRecord): void {
     if (kind === "program.file-damaged") this.damaged.add(host);
     if (kind !== "program.member") return;
-    const fields = fieldsOf(data);
-    if (fields.isRemoved === true) this.removed.add(textOf(fields, "server"));
-    else this.removed.delete(textOf(fields, "server"));
+    const fields = factFields(kind, data);
+    if (fields.isRemoved) this.removed.add(fields.server);
+    else this.removed.delete(fields.server);
   }
 
   has(host: string): boolean {

@@ -1,4 +1,4 @@
-import { type Fields, listOf, numberOf, textOf } from "../../../core/view/index.js";
+import { type FactFields, factFields } from "../../../core/view/index.js";
 
 /** The transactions of the built-in client. */
 export interface TestedTransactions {
@@ -18,20 +18,15 @@ export interface TestedTransactions {
   readonly error: string;
 }
 
-/** @param fact - the data of `program.transacted` */
-export function transactionsOfFact(fact: Fields): TestedTransactions {
-  return {
-    committed: numberOf(fact, "committed"),
-    aborted: numberOf(fact, "aborted"),
-    unknown: numberOf(fact, "unknown"),
-    servers: listOf(fact, "servers").map(String),
-    committers: listOf(fact, "committers").map(String),
-    audited: Number(fact.isAudited === true),
-    error: textOf(fact, "error"),
-  };
-}
+export const transactionsOfFact = ({
+  isAudited,
+  ...counts
+}: FactFields<"program.transacted">): TestedTransactions => ({
+  ...counts,
+  audited: Number(isAudited),
+});
 
-const NONE = transactionsOfFact({});
+const NONE = transactionsOfFact(factFields("program.transacted", {}));
 
 export function addTransactions(
   one: TestedTransactions = NONE,

@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields } from "../../../core/view/index.js";
 import type { AssertionType, Tested, TestedAssertion } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 import type { RunJudge } from "./run-judge.js";
@@ -18,11 +18,11 @@ export class Assertions implements RunJudge {
   }
 
   record({ kind, host, seq, data }: LogRecord): void {
-    if (kind === "program.unread-assertion") this.#unread ??= textOf(fieldsOf(data), "text");
+    if (kind === "program.unread-assertion") this.#unread ??= factFields(kind, data).text;
     if (kind !== "program.asserted") return;
-    const fields = fieldsOf(data);
-    const type = textOf(fields, "type") as AssertionType;
-    const [message, place] = [textOf(fields, "message"), textOf(fields, "place")];
+    const fields = factFields(kind, data);
+    const type = fields.type as AssertionType;
+    const { message, place, details } = fields;
     const key = `${type} ${message}`;
     const known = this.#all.get(key) ?? { type, message, place, reached: 0, satisfied: 0 };
     this.#all.set(key, {
@@ -31,7 +31,6 @@ export class Assertions implements RunJudge {
       ...(fields.outcome === "true" && { satisfied: 1 }),
     });
     if (fields.outcome !== "violated") return;
-    const details = textOf(fields, "details");
     const detail = `${type} "${message}" failed on ${host}${place && ` at ${place}`}${details && ` with ${details}`}`;
     this.#first ??= { kind: "always", name: message, detail, claims: [seq] };
   }

@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields } from "../../../core/view/index.js";
 import { addCommands, type Tested, type TestedCommands } from "../counts/tested.js";
 import { type TestedTransactions, transactionsOfFact } from "../counts/transactions.js";
 import type { Broken } from "../properties/broken.js";
@@ -30,7 +30,7 @@ export const isOfAudit = ({ name }: Broken): boolean => Object.values(VIOLATED).
 /** Judges a run by the facts of the built-in client. */
 export class Audits implements RunJudge {
   /** The records of the confirmed writes, by their requests. */
-  readonly #confirmed = new Map<unknown, number>();
+  readonly #confirmed = new Map<string | undefined, number>();
   readonly #sockets = new ForeignSockets();
   #commands: TestedCommands | undefined;
   #transactions: TestedTransactions | undefined;
@@ -43,13 +43,14 @@ export class Audits implements RunJudge {
   record(record: LogRecord): void {
     const { kind, seq, data } = record;
     this.#sockets.record(record);
-    if (kind === "program.confirmed") this.#confirmed.set(fieldsOf(data).request, seq);
-    if (kind === "program.operated" && fieldsOf(data).command === "operate") {
-      const isOk = fieldsOf(data).isOk === true;
-      const error = isOk ? "" : textOf(fieldsOf(data), "text");
+    if (kind === "program.confirmed") this.#confirmed.set(factFields(kind, data).request, seq);
+    if (kind === "program.operated" && factFields(kind, data).command === "operate") {
+      const { isOk, text } = factFields(kind, data);
+      const error = isOk ? "" : text;
       this.#commands = addCommands(this.#commands, { calls: 1, succeeded: Number(isOk), error });
     }
-    if (kind === "program.transacted") this.#transactions = transactionsOfFact(fieldsOf(data));
+    if (kind === "program.transacted")
+      this.#transactions = transactionsOfFact(factFields(kind, data));
     if (kind === "program.audited") {
       this.#audit = auditOfFact(data);
       this.#fact = record;
@@ -92,7 +93,7 @@ export class Audits implements RunJudge {
     const needsNoFault = VIOLATED[outcome] === WORKS_WITHOUT_FAULTS;
     if (name === undefined || !(ends || needsNoFault || trial)) return null;
     const cause = needsNoFault ? this.#sockets.problem : undefined;
-    const detail = textOf(fieldsOf(this.#fact.data), "detail");
+    const { detail } = factFields("program.audited", this.#fact.data);
     const loss = audit.outcome === "lost" ? audit : undefined;
     return {
       kind: "eventually",

@@ -1,5 +1,5 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { type Fields, fieldsOf, textOf } from "../../../core/view/index.js";
+import { type FactFields, type TypedFact, typedFact } from "../../../core/view/index.js";
 import { Excuses } from "../counts/excuses.js";
 import type { Broken } from "../properties/broken.js";
 import { ASSERTION_ERROR, AssertionErrors } from "./assertion-errors.js";
@@ -23,7 +23,7 @@ const DISTURBING: readonly string[] = [
   "program.signalled",
   "program.struck",
 ];
-const DISK_FAULTS: readonly string[] = ["disk-error", "disk-full"];
+const DISK_FAULTS: readonly unknown[] = ["disk-error", "disk-full"];
 /** The exit status of Go's runtime. */
 const GO_EXIT = 2;
 const SANITIZER_EXIT = 1;
@@ -63,7 +63,7 @@ export class Crashes implements RunJudge {
   /** A disk reports each file only once, so a process that starts on one of these hosts may get errors without a fact. */
   readonly #failingHosts = new Set<string>();
   /** The ids of the faults that let disks fail at present. */
-  readonly #diskFaults = new Set<unknown>();
+  readonly #diskFaults = new Set<string>();
   readonly #excuses = new Excuses();
   #first: Crash | null = null;
 
@@ -80,15 +80,17 @@ export class Crashes implements RunJudge {
   ) {}
 
   record(record: LogRecord): void {
-    const { kind, host, at, data } = record;
-    if (kind === "fault.begin" || kind === "fault.end") this.#noteFault(record);
-    if (DISTURBING.includes(kind)) this.#disturb();
-    if (!kind.startsWith("program.")) return;
+    const { host, at } = record;
+    if (record.kind === "fault.begin" || record.kind === "fault.end")
+      this.#noteFault(typedFact(record));
+    if (DISTURBING.includes(record.kind)) this.#disturb();
+    if (!record.kind.startsWith("program.")) return;
     this.#excuses.record(record);
-    const fields = fieldsOf(data);
-    const key = `${host} ${textOf(fields, "unit")}`;
+    const fact = typedFact(record);
+    const { kind, fields } = fact;
+    const key = `${host} ${"unit" in fields ? fields.unit : ""}`;
     if (kind === "program.started") {
-      const [module, hasGotError] = [textOf(fields, "module"), this.#failingHosts.has(host)];
+      const [module, hasGotError] = [fields.module, this.#failingHosts.has(host)];
       const assertions = new AssertionErrors();
       const calm = { isCalm: this.#activeFaults === 0 && !this.isProvoked, hasServed: false };
       this.#lives.set(key, { module, hasGotError, ...calm, lastLine: "", assertions, cause: null });
@@ -101,24 +103,21 @@ export class Crashes implements RunJudge {
     if (kind === "program.file-failed") this.#failingHosts.add(host);
     if (kind === "program.file-failed" || (kind === "program.struck" && failsCall(fields)))
       life.hasGotError = true;
-    if (kind === "program.printed") this.#read(life, textOf(fields, "text"), at);
-    if (kind === "program.crashed") this.#judgeSignal(record, life);
-    const assertion = uncaughtAssertionIn(record, life);
+    if (kind === "program.printed") this.#read(life, fields.text, at);
+    if (kind === "program.crashed") this.#judgeSignal(record, fields, life);
+    const assertion = uncaughtAssertionIn(fact, at, life);
     // As with `abort`, a program may assert that a call has succeeded, and rely on its restart.
     if (assertion !== null && !life.hasGotError)
       this.#blame(record, life, "failed an assertion", assertion);
-    const error = kind === "program.ended" ? textOf(fields, "error") : "";
+    if (kind !== "program.ended") return;
+    const { code, error } = fields;
     // A start may fail on what an earlier fault has left, and is judged by whether a later one succeeds.
     if (OF_ENGINE.test(error) && life.isCalm && (life.hasServed || !this.#hasMetFault))
       this.#blame(record, life, "had an uncaught error, although no fault had struck it", error);
     // A native Go program handles its own faults, and exits.
-    if (kind === "program.ended" && fields.code === GO_EXIT && GO_FATAL.test(causeAt(life, at)))
+    if (code === GO_EXIT && GO_FATAL.test(causeAt(life, at)))
       this.#blame(record, life, `exited with ${GO_EXIT}`);
-    if (
-      kind === "program.ended" &&
-      fields.code === SANITIZER_EXIT &&
-      ADDRESS_SANITIZER.test(corruptionAt(life, at))
-    )
+    if (code === SANITIZER_EXIT && ADDRESS_SANITIZER.test(corruptionAt(life, at)))
       this.#blame(record, life, `exited with ${SANITIZER_EXIT}`);
   }
 
@@ -127,11 +126,11 @@ export class Crashes implements RunJudge {
     for (const life of this.#lives.values()) life.isCalm = false;
   }
 
-  #noteFault({ kind, data }: LogRecord): void {
+  #noteFault({ kind, fields }: TypedFact): void {
     this.#activeFaults += kind === "fault.begin" ? 1 : -1;
-    const fault = fieldsOf(fieldsOf(data).fault);
-    if (kind === "fault.end") this.#diskFaults.delete(fieldsOf(data).id);
-    else if (DISK_FAULTS.includes(textOf(fault, "kind"))) this.#diskFaults.add(fault.id);
+    if (kind === "fault.end") this.#diskFaults.delete(fields.id);
+    if (kind === "fault.begin" && DISK_FAULTS.includes(fields.fault.kind))
+      this.#diskFaults.add(String(fields.fault.id));
     if (this.#diskFaults.size === 0) this.#failingHosts.clear();
   }
 
@@ -153,15 +152,13 @@ export class Crashes implements RunJudge {
       life.cause = { text: line, at };
   }
 
-  #judgeSignal(record: LogRecord, life: Life): void {
-    const fields = fieldsOf(record.data);
-    const [signal, executable] = [textOf(fields, "signal"), textOf(fields, "executable")];
+  #judgeSignal(record: LogRecord, fields: FactFields<"program.crashed">, life: Life): void {
+    const { signal, executable, place } = fields;
     // PostgreSQL and others abort after a failed sync, because they cannot know what the disk has. A silent SIGSEGV is never meant.
     const isDeliberate = DELIBERATE.includes(signal) || causeAt(life, record.at) !== "";
     const isExcused = life.hasGotError && isDeliberate && corruptionAt(life, record.at) === "";
     if (isExcused || this.allowed.includes(executable)) return;
     const where = executable === "" || executable === life.module ? "" : ` in ${executable}`;
-    const place = textOf(fields, "place");
     this.#blame(record, life, `crashed with ${signal}${where}${place && ` at ${place}`}`);
   }
 
@@ -186,18 +183,21 @@ export class Crashes implements RunJudge {
 }
 
 /** The `AssertionError` that this record shows to be uncaught; null if there is none. */
-function uncaughtAssertionIn({ kind, at, data }: LogRecord, { assertions }: Life): string | null {
-  const fields = fieldsOf(data);
-  if (kind === "program.printed") return assertions.read(textOf(fields, "text"), at);
+function uncaughtAssertionIn(
+  { kind, fields }: TypedFact,
+  at: Micros,
+  { assertions }: Life,
+): string | null {
+  if (kind === "program.printed") return assertions.read(fields.text, at);
   if (kind !== "program.ended") return null;
   // Only the engine of JavaScript knows the error itself.
-  const error = textOf(fields, "error");
+  const { error } = fields;
   if (error !== "") return ASSERTION_ERROR.test(error) ? error : null;
   return fields.code === PYTHON_EXIT ? assertions.since(at - CAUSE_AGE_MAX) : null;
 }
 
-const failsCall = ({ by, hasFailed }: Fields): boolean =>
-  by === "fail-at-call" || hasFailed === true;
+const failsCall = ({ by, hasFailed }: FactFields<"program.struck">): boolean =>
+  by === "fail-at-call" || hasFailed;
 
 const causeAt = ({ cause }: Life, at: Micros): string =>
   cause !== null && at - cause.at <= CAUSE_AGE_MAX ? cause.text : "";

@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, formatTime, textOf } from "../../../core/view/index.js";
+import { factFields, formatTime } from "../../../core/view/index.js";
 import { CrashLoops } from "../counts/crash-loops.js";
 import type { Broken } from "../properties/broken.js";
 import type { RunJudge } from "./run-judge.js";
@@ -35,16 +35,15 @@ export class DaemonStaysDown implements RunJudge {
       this.#activeFaults--;
       this.#calmSince = at;
     } else if (kind === "host.daemon-started") {
-      const fields = fieldsOf(record.data);
-      const program = textOf(fields, "program");
+      const { program, unit } = factFields(kind, record.data);
       this.#programs.add(program);
-      this.#loops.started(`${host} ${textOf(fields, "unit")}`, host, program, at);
+      this.#loops.started(`${host} ${unit}`, host, program, at);
     } else if (kind === "systemd.unit") this.#noteUnit(record);
   }
 
   /** Only its unit says how a process has ended. */
   #noteUnit(record: LogRecord): void {
-    const { unit, result } = fieldsOf(record.data);
+    const { unit, result } = factFields("systemd.unit", record.data);
     if (result !== "exit-code") return;
     this.#endings.push(record);
     const life = { hasWorked: true, isAfterFault: true };

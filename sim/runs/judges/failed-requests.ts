@@ -1,7 +1,13 @@
 /** Counts the requests that failed in a rehearsed rollout, by the step of the rollout that was under way. */
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { groupBy } from "../../../core/text/words/index.js";
-import { counted, fieldsOf, listNames, textOf } from "../../../core/view/index.js";
+import {
+  counted,
+  factFields,
+  listNames,
+  type TypedFact,
+  typedFact,
+} from "../../../core/view/index.js";
 import type { FailureGroup, PodFix, TestedRequests } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 
@@ -58,7 +64,7 @@ export class FailedRequests {
   readonly #steps: Step[] = [];
   readonly #failures: FailedRequest[] = [];
   /** The client numbers the requests that count. One that a server has failed may still be confirmed by the next. */
-  readonly #turns = new Set<unknown>();
+  readonly #turns = new Set<number>();
 
   /** @param causes - the first that explains a request is taken */
   constructor(
@@ -70,8 +76,8 @@ export class FailedRequests {
     const { kind, host, at, seq, data } = record;
     for (const cause of this.causes) cause.record(record);
     if (kind === "program.confirmed" || kind === "program.unserved") {
-      const { turn } = fieldsOf(data);
-      if (turn !== undefined) this.#turns.add(turn);
+      const { turn } = factFields(kind, data);
+      if (turn !== null) this.#turns.add(turn);
     }
     if (kind === "program.unserved") {
       // Only the client records this kind.
@@ -80,10 +86,10 @@ export class FailedRequests {
     }
     if (!/^(?:rollout\.|kubernetes\.|host\.rebooting)/.test(kind)) return;
     const open = this.#steps.find(({ begun, endedAt }) => begun.host === host && endedAt > at);
-    if (open === undefined && beginsStep(record))
+    if (open === undefined && beginsStep(typedFact(record)))
       this.#steps.push({ begun: record, endedAt: Infinity });
     if (open !== undefined && kind === "host.rebooting") open.reboot ??= record;
-    if (open !== undefined && endsStep(record)) open.endedAt = at;
+    if (open !== undefined && endsStep(typedFact(record))) open.endedAt = at;
   }
 
   /** Those that were under way at a time, or else the last one before it. */
@@ -163,17 +169,16 @@ function nameOfLimit(failuresMax: number): string {
 }
 
 /** The driver cordons a node before it runs the hook `before`, and both precede the reboot. A cluster's controller has facts of its own. */
-function beginsStep({ kind, data }: LogRecord): boolean {
-  const fields = fieldsOf(data);
+function beginsStep({ kind, fields }: TypedFact): boolean {
   if (kind === "kubernetes.cordoned" || kind === "kubernetes.reboot-ordered") return true;
-  if (kind === "rollout.node") return textOf(fields, "step") === "cordoned";
-  if (kind === "rollout.hook") return textOf(fields, "when") === "before";
-  return kind === "rollout.step" && textOf(fields, "step") === "reboot";
+  if (kind === "rollout.node") return fields.step === "cordoned";
+  if (kind === "rollout.hook") return fields.when === "before";
+  return kind === "rollout.step" && fields.step === "reboot";
 }
 
-function endsStep({ kind, data }: LogRecord): boolean {
+function endsStep({ kind, fields }: TypedFact): boolean {
   if (kind === "kubernetes.uncordoned" || kind === "kubernetes.lock-released") return true;
-  if (kind === "rollout.node") return textOf(fieldsOf(data), "step") === "timed-out";
+  if (kind === "rollout.node") return fields.step === "timed-out";
   return kind === "rollout.updated" || kind === "rollout.failed" || kind === "rollout.returned";
 }
 

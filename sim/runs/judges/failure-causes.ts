@@ -1,6 +1,6 @@
 /** Why requests failed in a rehearsed rollout. A new cause is a class, and a row in `failureCauses`. */
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields } from "../../../core/view/index.js";
 import type { FailedRequest, FailureCause } from "./failed-requests.js";
 
 /** For one run. The first cause that explains a request is taken, so the most specific comes first. */
@@ -14,10 +14,10 @@ class InjectedFaults implements FailureCause {
 
   record({ kind, at, data }: LogRecord): void {
     if (kind !== "fault.begin" && kind !== "fault.end") return;
-    const { id, fault } = fieldsOf(data);
+    const { id, fault } = factFields("fault.begin", data);
     const begun = this.#faults.get(id);
     if (begun !== undefined) begun.until = at;
-    else this.#faults.set(id, { kind: textOf(fieldsOf(fault), "kind"), from: at, until: Infinity });
+    else this.#faults.set(id, { kind: String(fault.kind), from: at, until: Infinity });
   }
 
   causeOf({ at }: FailedRequest): string | null {

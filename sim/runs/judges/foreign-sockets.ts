@@ -1,5 +1,5 @@
 import type { LogRecord } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields } from "../../../core/view/index.js";
 
 interface SocketUse {
   readonly host: string;
@@ -13,9 +13,9 @@ export class ForeignSockets {
 
   record({ kind, host, data }: LogRecord): void {
     if (kind !== "program.socket") return;
-    const fields = fieldsOf(data);
+    const fields = factFields(kind, data);
     const uses = fields.use === "bound" ? this.#bound : this.#missed;
-    uses.push({ host, address: textOf(fields, "address") });
+    uses.push({ host, address: fields.address });
   }
 
   /** Two sentences about the first such server; undefined if there is none. */

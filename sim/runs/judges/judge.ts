@@ -1,6 +1,6 @@
 import type { SituationName } from "../../../core/checks/cluster/index.js";
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { fieldsOf, standInWords } from "../../../core/view/index.js";
+import { factFields, standInWords } from "../../../core/view/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import type { Fault } from "../../scenario/index.js";
@@ -383,13 +383,8 @@ class Findings implements RunObserver {
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
     if (record.kind === "program.audited") this.audit = auditOfFact(record.data);
     if (record.kind === "program.struck") {
-      const { fault, point, inBatch } = fieldsOf(record.data);
-      this.strikes.push({
-        fault: Number(fault),
-        point: String(point),
-        at: record.at,
-        ...(typeof inBatch === "string" && { inBatch }),
-      });
+      const { fault, point, inBatch } = factFields(record.kind, record.data);
+      this.strikes.push({ fault, point, at: record.at, ...(inBatch !== "" && { inBatch }) });
     }
     if (record.kind === "history.checked" || record.kind.startsWith("expectation.")) {
       // Only the simulator records these kinds, with this data.

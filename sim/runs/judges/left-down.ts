@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, formatTime } from "../../../core/view/index.js";
+import { factFields, formatTime } from "../../../core/view/index.js";
 import { dependenciesOf, type Scenario } from "../../scenario/index.js";
 import type { Broken } from "../properties/broken.js";
 import type { RunJudge } from "./run-judge.js";
@@ -14,7 +14,7 @@ export class LeftDown implements RunJudge {
   record(record: LogRecord): void {
     const { kind, host, data } = record;
     if (kind === "program.started") this.#down.delete(host);
-    if (kind === "program.left-down" && fieldsOf(data).code) this.#down.set(host, record);
+    if (kind === "program.left-down" && factFields(kind, data).code) this.#down.set(host, record);
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {
@@ -25,7 +25,7 @@ export class LeftDown implements RunJudge {
     return {
       kind: "eventually",
       name: NONE_STAYS_DOWN,
-      detail: `${left.host} exited with status ${fieldsOf(left.data).code} at ${formatTime(left.at).trim()}, and Docker left it down; add restart: unless-stopped`,
+      detail: `${left.host} exited with status ${factFields("program.left-down", left.data).code} at ${formatTime(left.at).trim()}, and Docker left it down; add restart: unless-stopped`,
       at,
       claims: [left.seq],
     };

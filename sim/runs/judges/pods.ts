@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { factFields, typedFact } from "../../../core/view/index.js";
 import { API_HOST } from "../../scenario/index.js";
 import { harmKeyOf, type PodFix, type Tested, type TestedPods } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
@@ -29,7 +29,7 @@ export class PodsJudge implements RunJudge {
     if (kind === "rollout.started") this.#hasStarted = true;
     // Containers often fail at the first start, until those that they need are up.
     if (kind === "kubelet.event" && this.#hasStarted) this.#noteEvent(record, seq);
-    if (kind === "kubelet.untested") this.#noteUntested(textOf(fieldsOf(data), "text"));
+    if (kind === "kubelet.untested") this.#noteUntested(factFields(kind, data).text);
     if (kind === "api.wrote") this.#writes.push(record);
     if (kind.startsWith("api.") || kind === "program.spun") this.#noteOfApi(record);
     // Only the client records these kinds.
@@ -45,11 +45,9 @@ export class PodsJudge implements RunJudge {
   }
 
   #noteEvent({ data }: LogRecord, seq: number): void {
-    const fields = fieldsOf(data);
-    const text = textOf(fields, "text");
-    this.#events.set(textOf(fields, "pod"), seq);
-    if (fields.reason !== "probe-failed" && fields.reason !== "struck")
-      this.#harms.set(harmKeyOf(text), text);
+    const { pod, reason, text } = factFields("kubelet.event", data);
+    this.#events.set(pod, seq);
+    if (reason !== "probe-failed" && reason !== "struck") this.#harms.set(harmKeyOf(text), text);
   }
 
   #noteUntested(text: string): void {
@@ -58,16 +56,16 @@ export class PodsJudge implements RunJudge {
       this.#remarks = { ...this.#remarks, untested: [...untested, text] };
   }
 
-  #noteOfApi({ kind, host, data }: LogRecord): void {
-    const text = (key: string): string => textOf(fieldsOf(data), key);
-    if (kind === "api.missed") this.#remarks = { ...this.#remarks, diallerOfApi: text("workload") };
+  #noteOfApi(record: LogRecord): void {
+    const { kind, fields } = typedFact(record);
+    if (kind === "api.missed") this.#remarks = { ...this.#remarks, diallerOfApi: fields.workload };
     if (kind === "api.forbidden")
       this.#remarks = {
         ...this.#remarks,
-        refusals: [...(this.#remarks.refusals ?? []), text("text")],
+        refusals: [...(this.#remarks.refusals ?? []), fields.text],
       };
-    if (kind === "program.spun" && host === API_HOST)
-      this.#remarks = { ...this.#remarks, spins: [...(this.#remarks.spins ?? []), text("place")] };
+    if (kind === "program.spun" && record.host === API_HOST)
+      this.#remarks = { ...this.#remarks, spins: [...(this.#remarks.spins ?? []), fields.place] };
   }
 
   #noteFixes(fixes: readonly PodFix[]): void {
@@ -82,7 +80,9 @@ export class PodsJudge implements RunJudge {
 
   brokenAt(at: Micros, ends: boolean): Broken | null {
     if (!ends || this.#unready === null) return null;
-    const [detail = "", ...others] = textOf(fieldsOf(this.#unready.data), "detail").split("\n");
+    const [detail = "", ...others] = factFields("program.audited", this.#unready.data).detail.split(
+      "\n",
+    );
     const event = this.#events.get(detail.replace(/ .*/s, "")) ?? [];
     const claims = [event, this.#unready.seq].flat();
     const cause = others.length > 0 && { cause: `Also, ${others.join("; ")}` };

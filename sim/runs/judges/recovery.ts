@@ -6,7 +6,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { MINUTE, type Micros, RECOVERY, SECOND } from "../../../core/kernel/index.js";
-import { textOf } from "../../../core/view/index.js";
 import {
   disturbances,
   hostsWith,
@@ -195,7 +194,7 @@ export class Recovery {
   #open(): readonly Problem[] {
     const timeline = this.#timeline;
     const starts = [...facts(timeline, ["program.started", "host.daemon-started"])];
-    const own = new Set(starts.map(({ data }) => textOf(data, "unit")));
+    const own = new Set(starts.map(({ fields }) => fields.unit));
     return lossesIn(timeline).filter(
       ({ kind, from, to, names }) =>
         to === null &&

@@ -1,6 +1,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
-import { fieldsOf, formatDuration, listNames, textOf } from "../../../core/view/index.js";
+import { factFields, formatDuration, listNames } from "../../../core/view/index.js";
 import { AFTERMATH, dependenciesOf, hasCopies, type Scenario } from "../../scenario/index.js";
 import type { Tested, TestedRollouts } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
@@ -54,9 +54,7 @@ export class Rollouts implements RunJudge {
     this.#latest = record;
     this.#requests?.record(record);
     if (kind === "program.audited")
-      this.#endsDown = ["unavailable", "unserved"].includes(
-        textOf(fieldsOf(record.data), "outcome"),
-      );
+      this.#endsDown = ["unavailable", "unserved"].includes(factFields(kind, record.data).outcome);
     if (kind === "gate.never-passed") this.#closedGate = record;
     if (kind === "rollout.started") {
       this.#hasStarted = true;
@@ -93,7 +91,7 @@ export class Rollouts implements RunJudge {
   #stopped({ host, data }: LogRecord, time: Micros): void {
     const stop = { time, hosts: [host], seed: this.seed };
     if (time > (this.#stop?.time ?? -1)) this.#stop = stop;
-    if (textOf(fieldsOf(data), "reason") === "killed") this.#killed.push(stop);
+    if (factFields("program.ended", data).reason === "killed") this.#killed.push(stop);
   }
 
   /** Those that were under way during the gap, or else the last one before it. */
@@ -167,7 +165,7 @@ export class Rollouts implements RunJudge {
       claims: shown.flatMap((each) => each?.seq ?? []),
     });
     const gate = this.#closedGate;
-    if (gate !== null && fieldsOf(gate.data).isFinal === true)
+    if (gate !== null && factFields("gate.never-passed", gate.data).isFinal)
       return { ...broken(GATES_PASS, closedGateText(gate), []), needsNoFault: true };
     // After a fault, a halt is what the driver is for.
     if (ending !== undefined && ending.outcome !== "done" && !this.#hadFault) {
@@ -200,7 +198,7 @@ export class Rollouts implements RunJudge {
 function closedGateText({ host, at, data }: LogRecord): string {
   return [
     `Even before the rollout, a gate of ${host} did not pass once in ${formatDuration(at)}.`,
-    textOf(fieldsOf(data), "problem"),
+    factFields("gate.never-passed", data).problem,
     "Correct reboot.healthy in the policy. If the gate is not for all hosts, give it under reboot.groups.",
   ].join("\n");
 }
@@ -210,7 +208,7 @@ export class UntestedGates implements RunJudge {
   readonly #found = new Set<string>();
 
   record({ kind, data }: LogRecord): void {
-    const untested = kind === "gate.answered" ? textOf(fieldsOf(data), "untested") : "";
+    const untested = kind === "gate.answered" ? factFields(kind, data).untested : "";
     if (untested !== "") this.#found.add(untested);
   }
 

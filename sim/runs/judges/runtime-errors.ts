@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { typedFact } from "../../../core/view/index.js";
 import { Excuses } from "../counts/excuses.js";
 import type { Broken } from "../properties/broken.js";
 import type { RunJudge } from "./run-judge.js";
@@ -38,19 +38,20 @@ export class RuntimeErrors implements RunJudge {
   constructor(private readonly allowed: readonly string[]) {}
 
   record(record: LogRecord): void {
-    const { kind, host, data } = record;
+    const { kind, host } = record;
     this.#excuses.record(record);
     if (kind !== "program.started" && kind !== "program.ended" && kind !== "program.printed")
       return;
-    const fields = fieldsOf(data);
-    const key = `${host} ${textOf(fields, "unit")}`;
-    if (kind === "program.started") this.#programs.set(key, textOf(fields, "module"));
-    if (this.#first?.record.host === host) this.#stack += `${textOf(fields, "text")}\n`;
+    const fact = typedFact(record);
+    const text = fact.kind === "program.printed" ? fact.fields.text : "";
+    const error = fact.kind === "program.ended" ? fact.fields.error : "";
+    const key = `${host} ${"unit" in fact.fields ? fact.fields.unit : ""}`;
+    if (fact.kind === "program.started") this.#programs.set(key, fact.fields.module);
+    if (this.#first?.record.host === host) this.#stack += `${text}\n`;
     if (this.#first !== null || this.allowed.includes(this.#programs.get(key) ?? "")) return;
     if (this.#excuses.has(host)) return;
-    const error = textOf(fields, "error");
     if (GO_FATAL.test(error)) this.#first = { record, text: `ended with ${error}` };
-    const recovered = RECOVERED.exec(textOf(fields, "text"))?.[1];
+    const recovered = RECOVERED.exec(text)?.[1];
     if (recovered !== undefined)
       this.#first = { record, text: `had a panic in an HTTP handler: ${recovered}` };
   }

@@ -7,7 +7,13 @@ import {
   type Micros,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { describe, fieldsOf, formatTime, printable, textOf } from "../../../core/view/index.js";
+import {
+  describe,
+  factFields,
+  formatTime,
+  printable,
+  typedFact,
+} from "../../../core/view/index.js";
 import { imageOfProgram, NO_FAULTS, runsGoTests, type Scenario } from "../../scenario/index.js";
 import { strideOf } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
@@ -104,15 +110,13 @@ export const hasOwnCode = (scenario: Scenario): boolean =>
 function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
   const units = new Set<string>();
   let error: string | null = null;
-  for (const { kind, data } of facts) {
-    const fields = fieldsOf(data);
-    const unit = textOf(fields, "unit");
-    if (kind === "program.started" && fields.module === module) units.add(unit);
-    if (!units.has(unit)) continue;
+  for (const { kind, fields } of facts.map(typedFact)) {
+    if (kind === "program.started" && fields.module === module) units.add(fields.unit);
+    if (!("unit" in fields && units.has(String(fields.unit)))) continue;
     if (kind === "program.said" || (kind === "program.ended" && fields.code === 0)) return null;
     // Many programs throw after a false assertion, which is the better verdict.
     if (kind === "program.asserted" && fields.outcome === "violated") return null;
-    if (kind === "program.ended" && fields.reason === "error") error = textOf(fields, "error");
+    if (kind === "program.ended" && fields.reason === "error") error = fields.error;
   }
   return error;
 }
@@ -150,7 +154,7 @@ export function tryPrograms(
     origin.scenario.workload === undefined && !runsGoTests(origin.scenario) ? programs : [];
   const untested = programNames(untried.map(({ module }) => module)).flatMap((module) => {
     const starts = ({ kind, data }: LogRecord) =>
-      kind === "program.started" && fieldsOf(data).module === module;
+      kind === "program.started" && factFields(kind, data).module === module;
     if (facts.some(starts) && onlyCrash(facts, module) === null) return [];
     const calm = factsOf({ ...origin, plan: NO_FAULTS }, onProgress);
     if (!calm.some(starts)) {

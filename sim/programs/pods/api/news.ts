@@ -1,5 +1,6 @@
 /** Records the changes of objects that explain a failure: who leads, where a Service goes, and which nodes are ready. */
 
+import type { FactData, LoggedKind } from "../../../../core/view/index.js";
 import { API_HOST, secretsOf } from "../../../scenario/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
 import type { Services } from "../services.js";
@@ -18,11 +19,11 @@ export class News {
   ) {}
 
   /** Records a fact, unless that was the last news of its subject. Returns whether it has. */
-  tell(
+  tell<Kind extends LoggedKind>(
     subject: string,
     news: string,
-    kind: string,
-    data: Readonly<Record<string, string>>,
+    kind: Kind,
+    data: FactData<Kind>,
     host: string = API_HOST,
   ): boolean {
     if ((this.#told.get(subject) ?? "") === news) return false;

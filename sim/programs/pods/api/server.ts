@@ -142,8 +142,9 @@ export class ApiServer {
   #follow(kind: string, data: Readonly<Record<string, unknown>>): void {
     const text = String(data.text);
     if (kind === "program.spun") {
-      this.run.record(API_HOST, kind, { unit: "", ...data });
-      outside(() => keepSpinOfApi(this.spec, String(data.place)));
+      const place = String(data.place);
+      this.run.record(API_HOST, kind, { unit: "", ...data, place });
+      outside(() => keepSpinOfApi(this.spec, place));
     } else if (kind === "program.ended" && data.reason !== "host-down" && data.reason !== "killed")
       this.fail("has ended");
     else if (kind === "program.printed" && data.stream === "out") this.onAudit(text);

@@ -137,7 +137,12 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await user.sees("Update timeout 2 h");
     await user.types("ge");
     await user.activates("Add release");
-    await user.fills({ Version: "2.0.0", URL: "/payloads/3", Size: "7", "SHA-256": sha256("hex") });
+    await user.fills({
+      Version: "2.0.0",
+      URL: "/payloads/3.0.0",
+      Size: "7",
+      "SHA-256": sha256("hex"),
+    });
     await user.activates("Save release");
     await user.sees("There is a release 2.0.0 for amd64 already");
     await user.fills({ Version: "3.0.0" });
@@ -145,7 +150,7 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await user.sees("waits for approval");
     expect((await overview()).apps.find(({ id }) => id === FLATCAR.appId)).toMatchObject({
       groups: [{ policy: { ...rules, updateTimeout: 2 * HOUR } }],
-      releases: [{ url: "/payloads/3/", sha256: sha256("base64") }, {}],
+      releases: [{ url: "/payloads/3.0.0/", sha256: sha256("base64") }, {}],
     });
 
     const tokens = (...words: string[]) =>

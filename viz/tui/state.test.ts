@@ -231,6 +231,7 @@ test("a filter finds the same whether the log was read so far or not", async () 
 
 test("cells are counted as terminals count them, and a cut never splits a wide character", async () => {
   expect(widthOf("日本 ab")).toBe(7);
+  expect(["✅", "❌", "⏰", "⚠️", "🇩🇪", "✓", "ที่"].map(widthOf)).toEqual([2, 2, 2, 2, 2, 1, 1]);
   expect(toWidth("日本語", 4)).toBe("日… ");
   await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), fc.integer({ min: 1, max: 40 }), (text, width) => {

@@ -1,14 +1,29 @@
-/** How much room a text takes in a terminal. */
+/**
+ * How much room a text takes in a terminal. Like wcwidth(3), this counts each code point alone.
+ * It does without `string-width`, which takes 20 ms to load, because nearly every command prints a table.
+ */
+
+/** Latin letters, punctuation, arrows and the signs that draw boxes. Each takes one code unit and one cell. */
+const NARROW = /^[ -\u02ff\u2010-\u2027\u2190-\u22ff\u2500-\u25fc✎✓✗❚]*$/;
+
+/** Combining marks and invisible signs. The mark that turns a narrow sign into an emoji adds its second cell. */
+const EMPTY = /[[\p{Mn}\p{Me}\u200b-\u200f]--\ufe0f]/v;
+
+/** East Asian wide characters, and emoji. A flag is two narrow letters. */
+const WIDE =
+  /[[\p{Emoji_Presentation}--\p{Regional_Indicator}]\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]/v;
+
+const cellsOf = (character: string): number =>
+  EMPTY.test(character) ? 0 : WIDE.test(character) ? 2 : 1;
 
 /** The longest beginning of a text that fits into `width` cells. */
 export function take(text: string, width: number): string {
-  if (isNarrow(text)) return text.slice(0, width);
+  if (NARROW.test(text)) return text.slice(0, width);
   let used = 0;
   let kept = "";
   for (const character of text) {
-    const cells = cellsOf(character.codePointAt(0) ?? 0);
-    if (used + cells > width) break;
-    used += cells;
+    used += cellsOf(character);
+    if (used > width) break;
     kept += character;
   }
   return kept;
@@ -16,40 +31,8 @@ export function take(text: string, width: number): string {
 
 /** Number of cells that a text takes: 2 for East Asian wide characters and emoji, 0 for combining marks. */
 export function widthOf(text: string): number {
-  if (isNarrow(text)) return text.length;
+  if (NARROW.test(text)) return text.length;
   let width = 0;
-  for (const character of text) width += cellsOf(character.codePointAt(0) ?? 0);
+  for (const character of text) width += cellsOf(character);
   return width;
-}
-
-/**
- * True if each code unit takes one cell: no combining or wide characters, and none outside the basic plane.
- */
-function isNarrow(text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    const unit = text.charCodeAt(i);
-    if (unit >= 0x300 && (unit < 0x370 || unit >= 0x1100) && !isDrawing(unit)) return false;
-  }
-  return true;
-}
-
-function isDrawing(unit: number): boolean {
-  return unit >= 0x2010 && unit < 0x2600;
-}
-
-const WIDE: readonly (readonly [number, number])[] = [
-  [0x1100, 0x115f],
-  [0x2e80, 0xa4cf],
-  [0xac00, 0xd7a3],
-  [0xf900, 0xfaff],
-  [0xfe30, 0xfe6f],
-  [0xff00, 0xff60],
-  [0xffe0, 0xffe6],
-  [0x1f300, 0x1faff],
-  [0x20000, 0x3fffd],
-];
-
-function cellsOf(point: number): number {
-  if (point >= 0x300 && point < 0x370) return 0;
-  return WIDE.some(([low, high]) => point >= low && point <= high) ? 2 : 1;
 }

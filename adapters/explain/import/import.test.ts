@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { crc32, deflateRawSync, gzipSync } from "node:zlib";
+import { crc32, deflateRawSync, gzipSync, zstdCompressSync } from "node:zlib";
 import * as fc from "fast-check";
 import { pack } from "tar-stream";
 import { afterAll, expect, test } from "vitest";
@@ -205,11 +205,25 @@ test("an import reports how much it has read", async () => {
   ]);
 });
 
+test("all frames of a zstd file are read, also if a skippable one comes first", async () => {
+  const skippable = Buffer.from("502a4d180400000001020304", "hex");
+  const frames = [LINE.slice(0, 20), LINE.slice(20)].map((part) => zstdCompressSync(part));
+  for (const parts of [frames, [skippable, ...frames]]) {
+    const imported = await read(folder({ "h.log.zst": Buffer.concat(parts) }));
+    expect(greetings(imported)).toMatchObject([{ file: "h.log.zst" }]);
+    expect(imported.header.origin.skipped).toEqual([]);
+  }
+});
+
 test("an archive that is cut is read up to the cut", async () => {
-  const lines = Array.from({ length: 5_000 }, (_, i) => `${LINE.slice(0, -8)}${i * 7_919}\n`).join(
+  const lines = Array.from({ length: 20_000 }, (_, i) => `${LINE.slice(0, -8)}${i * 7_919}\n`).join(
     "",
   );
-  for (const whole of [gzipSync(LINE + lines), gzipSync(await tar({ "h.log": LINE + lines }))]) {
+  for (const whole of [
+    gzipSync(LINE + lines),
+    gzipSync(await tar({ "h.log": LINE + lines })),
+    zstdCompressSync(LINE + lines),
+  ]) {
     const imported = await read(folder({ "h.gz": whole.subarray(0, whole.length / 2) }));
     expect(greetings(imported)).toHaveLength(1);
     expect(imported.header.origin.skipped.at(-1)?.reason).toMatch(/cut short|to its end/);
@@ -218,7 +232,10 @@ test("an archive that is cut is read up to the cut", async () => {
 
 test("an archive beyond a limit is refused", async () => {
   const files = { "h.log": LINE + " ".repeat(1e6) };
-  for (const path of [gzipSync(await tar(files)), zip(files)].map((h) => folder({ h }))) {
+  const archive = await tar(files);
+  for (const path of [gzipSync(archive), zstdCompressSync(archive), zip(files)].map((h) =>
+    folder({ h }),
+  )) {
     for (const limit of [{ bytes: 1e5 }, { ratioFrom: 1e5 }, { files: 1 }]) {
       const limits = { ...LIMITS, ...limit };
       await expect(importLogs([path], { limits })).rejects.toThrow(TooLarge);

@@ -14,7 +14,7 @@ export interface ReadOptions extends ImportOptions {
 }
 
 /**
- * Reads real logs from files, folders, gzip, tar and ZIP archives, and `-` for standard input. What cannot be read is listed in the header,
+ * Reads real logs from files, folders, gzip, zstd, xz, tar and ZIP archives, and `-` for standard input. What cannot be read is listed in the header,
  * which has no `files` if nothing could.
  *
  * @throws TooLarge if the input is beyond a limit

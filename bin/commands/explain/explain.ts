@@ -171,7 +171,7 @@ function isTarget(first: string, more: readonly string[]): boolean {
   const last = more.at(-1) ?? "";
   const status = statusOf(last);
   if (status === null)
-    return /^(?:host|unit)\/|^(?!-$)[^/]*(?<!\.(?:log|json|txt|gz|xz))$/.test(last);
+    return /^(?:host|unit)\/|^(?!-$)[^/]*(?<!\.(?:log|json|txt|gz|xz|zst))$/.test(last);
   return status.isDirectory() && more.length === 1 && fileKind(parsePlace(first).path) !== null;
 }
 

@@ -19,7 +19,7 @@ export function importCommand(): Command {
     .description("read the logs of real hosts, list what they cover, and keep their facts as a log")
     .argument(
       "[file...]",
-      "files, folders, .gz, .xz, .tar or .zip; - or nothing for standard input",
+      "files, folders, .gz, .xz, .zst, .tar or .zip; - or nothing for standard input",
     )
     .option("-o, --out <file>", "write the log, which only you can read")
     .option("--json", "print the files, the skipped ones and the assumptions as JSON");

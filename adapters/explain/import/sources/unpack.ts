@@ -1,5 +1,5 @@
 import { pipeline, Readable } from "node:stream";
-import { createGunzip } from "node:zlib";
+import { createGunzip, createZstdDecompress } from "node:zlib";
 import { encodingOf } from "../../../../core/text/words/index.js";
 import { NO_LOG } from "../../../../core/view/index.js";
 import { isBinary, LineSplitter } from "./lines.js";
@@ -56,10 +56,17 @@ interface ByteSink extends Pick<FileSink<LineSink>, "skip"> {
   take(file: string, chunks: AsyncIterable<Buffer>): Promise<void>;
 }
 
+/** The magic number of a frame, or of a skippable one, with which pzstd begins a file. See RFC 8878, section 3.1. */
+const ZSTD = /^(?:28b52ffd|5.2a4d18)/;
+
 /** How a file with these first bytes is packed; null if it isn't. */
-export function packingOf(file: string, head: Buffer): "gzip" | "xz" | "tar" | "zip" | null {
+export function packingOf(
+  file: string,
+  head: Buffer,
+): "gzip" | "zstd" | "xz" | "tar" | "zip" | null {
   const start = head.toString("latin1", 0, 262);
   if (start.startsWith("\x1f\x8b")) return "gzip";
+  if (ZSTD.test(head.toString("hex", 0, 4))) return "zstd";
   if (start.startsWith("\xfd7zXZ\0")) return "xz";
   if (start.endsWith("ustar") && start.length === 262) return "tar";
   return start.startsWith("PK\x03\x04") && !PACKAGE.test(file) ? "zip" : null;
@@ -71,7 +78,6 @@ const OTHERS: readonly (readonly [start: string, reason: string])[] = [
     "LPKSHHRH",
     "it is a binary journal; convert it with `journalctl --file FILE -o json -a > HOST.json`",
   ],
-  ["\x28\xb5\x2f\xfd", "it is compressed with zstd; use `zstd -dc FILE | orrery explain -`"],
   ["BZh9", "it is compressed with bzip2; use `bzip2 -dc FILE | orrery explain -`"],
   ['{"orrery":', NO_LOG.ofOrrery],
 ];
@@ -82,7 +88,7 @@ const PACKAGE = /\.(?:[jw]ar|whl|(?:doc|xls|ppt)x|od[tsp])$/i;
 /** Hears of each block that was read, with the number of files and bytes of text so far. */
 export type Progress = (file: string, files: number, bytes: number) => void;
 
-/** Reads files, and the files in gzip, xz, tar and ZIP archives, as streams. Nothing is written to disk. */
+/** Reads files, and the files in gzip, zstd, xz, tar and ZIP archives, as streams. Nothing is written to disk. */
 export class Unpacker<Lines extends LineSink> {
   readonly #sink: FileSink<Lines> | ByteSink;
   readonly #limits: Limits;
@@ -113,7 +119,8 @@ export class Unpacker<Lines extends LineSink> {
     const other = OTHERS.find(([magic]) => start.startsWith(magic));
     if (packing !== null && depth >= DEPTH_MAX)
       this.#sink.skip(file, "it is inside too many archives");
-    else if (packing === "gzip") await this.#readGzip(source, input, depth);
+    else if (packing === "gzip" || packing === "zstd")
+      await this.#readByZlib(packing, source, input, depth);
     else if (packing === "xz") await this.#readXz(source, input, depth);
     else if (packing === "tar") await this.#readTar(source, input, depth);
     else if (packing === "zip") await this.#readZip(source, input, depth);
@@ -141,10 +148,16 @@ export class Unpacker<Lines extends LineSink> {
     if (input.failure !== null) this.#sink.skip(file, problemOf(input.failure));
   }
 
-  async #readGzip({ path: _, ...source }: Source, input: Input, depth: number): Promise<void> {
-    const gunzip = createGunzip({ chunkSize: 65_536 });
-    pipeline(input.chunks(), gunzip, () => {});
-    const bytes = this.#limited(source.file, gunzip, () => gunzip.bytesWritten);
+  async #readByZlib(
+    packing: "gzip" | "zstd",
+    { path: _, ...source }: Source,
+    input: Input,
+    depth: number,
+  ): Promise<void> {
+    const create = packing === "gzip" ? createGunzip : createZstdDecompress;
+    const unpacked = create({ chunkSize: 65_536 });
+    pipeline(input.chunks(), unpacked, () => {});
+    const bytes = this.#limited(source.file, unpacked, () => unpacked.bytesWritten);
     await this.read({ ...source, bytes }, depth + 1);
   }
 

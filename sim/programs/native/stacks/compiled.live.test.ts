@@ -58,6 +58,7 @@ describe.skipIf(whyNot("cc"))("C", () => {
     [`${CC} -g`, C_LINES],
     [`${CC} -O2 -gdwarf-4`, C_LINES],
     [`${CC} -O2 -gdwarf-5 -gz`, C_LINES],
+    [`${CC} -g; objcopy --compress-debug-sections=zstd app`, C_LINES],
     [`${CC} -O2 -g -flto -static`, C_LINES],
     ['cc -g -o app "$PWD/main.c" "$PWD/src/log.c"', C_LINES],
     ["cd src; cc -g -o ../app log.c $OLDPWD/main.c", "log.c:2 < log.c:6 < main.c:2"],

@@ -1,6 +1,6 @@
 /** The sections, segments and symbols of a 64-bit executable or library. See elf(5). */
 
-import { inflateSync } from "node:zlib";
+import { inflateSync, zstdDecompressSync } from "node:zlib";
 import { NO_BYTES } from "../abi/index.js";
 import { covers, type Range, Ranges, tried, triedOnce } from "./lookup.js";
 import { Reader } from "./reader.js";
@@ -14,7 +14,14 @@ const CHDR = { type: 0, size: 8, BYTES: 24 } as const;
 const PT_LOAD = 1;
 const SHT_NOBITS = 8;
 const SHF_COMPRESSED = 0x800;
-const ELFCOMPRESS_ZLIB = 1;
+/** By `ch_type`, which is `ELFCOMPRESS_ZLIB` or `ELFCOMPRESS_ZSTD`. */
+const DECOMPRESSORS = new Map<
+  number,
+  (packed: Buffer, limit: { maxOutputLength: number }) => Buffer
+>([
+  [1, inflateSync],
+  [2, zstdDecompressSync],
+]);
 const SHN_UNDEF = 0;
 const SYMBOL_BYTES = 24;
 const DT_NEEDED = 1;
@@ -25,12 +32,12 @@ const INFLATED_BYTES_MAX = 128 << 20;
 const contentOf = (file: Reader, header: Reader): Reader =>
   file.at(header.at(SHDR.offset).u64()).take(header.at(SHDR.size).u64());
 
-/** Not zstd: only newer versions of Node have it, and stacks must not depend on the version. */
 function inflated(content: Reader): Reader | null {
   const size = content.at(CHDR.size).u64();
-  if (content.at(CHDR.type).u32() !== ELFCOMPRESS_ZLIB || size > INFLATED_BYTES_MAX) return null;
+  const decompress = DECOMPRESSORS.get(content.at(CHDR.type).u32());
+  if (decompress === undefined || size > INFLATED_BYTES_MAX) return null;
   const packed = content.at(CHDR.BYTES).bytes(content.size - CHDR.BYTES);
-  return Reader.of(inflateSync(packed, { maxOutputLength: size }));
+  return Reader.of(decompress(packed, { maxOutputLength: size }));
 }
 
 /** Its addresses are those that the linker gave, before the file is moved in memory. */

@@ -66,8 +66,7 @@ function conditionsOf(moment: Moment, scope: AppScope, filter: HostFilter): OfHo
     mark,
     silentHours,
   } = filter;
-  const literal = search.trim().replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-  const pattern = new RegExp(literal, "i");
+  const pattern = new RegExp(RegExp.escape(search.trim()), "i");
   const conditions: (OfHost<boolean> | false)[] = [
     groupId !== undefined && ((instance) => instance.groupId === groupId),
     version !== undefined && ((instance) => instance.version === version),
@@ -78,7 +77,7 @@ function conditionsOf(moment: Moment, scope: AppScope, filter: HostFilter): OfHo
     mark === "barred" && ((instance) => isBarred(state, scope.app, instance)),
     standing !== undefined &&
       ((instance) => standingOf(state.service, scope.app, instance, now) === standing),
-    literal !== "" &&
+    search.trim() !== "" &&
       ((instance, { alias, address }) =>
         pattern.test(alias) ||
         pattern.test(instance.host) ||

@@ -286,8 +286,7 @@ function silentLosses(key: string, values: readonly string[]): string[] {
 }
 
 function lineOfKey(places: Places, key: string, nth = 0): number {
-  const name = key.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
-  return places.lineOf(new RegExp(`^\\s*${name}\\s*=`), nth);
+  return places.lineOf(new RegExp(`^\\s*${RegExp.escape(key)}\\s*=`), nth);
 }
 
 /**

@@ -48,7 +48,7 @@ export function parseFilter(
   return { ok: true, filter: { text: text.trim(), terms } };
 }
 
-/** The regular expression that matches exactly this text. */
+/** The regular expression that matches exactly this text. Users see it, and `RegExp.escape` would write `web-1` as `\x77eb\x2d1`. */
 export function quoted(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/\s/g, "\\s");
 }

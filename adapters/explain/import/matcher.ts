@@ -54,9 +54,7 @@ export class Matcher {
     }
     const all = this.#rows.flatMap(({ row }) => literalsOf(row.match) ?? []);
     const isSmall = this.#always.length === 0 && all.length <= SMALL_TABLE;
-    this.#any = isSmall
-      ? new RegExp(all.map((text) => text.replace(/\W/g, "\\$&")).join("|"), "i")
-      : null;
+    this.#any = isSmall ? new RegExp(all.map(RegExp.escape).join("|"), "i") : null;
   }
 
   match(message: string): Match | null {

@@ -48,7 +48,7 @@ export function parseTables(document: SourceDocument): Program[] {
     const rows = listOf(tables, tag);
     if (rows.length === 0)
       check.fail([tag], "no list", `a list of the messages of ${tag}`, EXAMPLE);
-    const tags = tag.replace(/[^\w*]/g, "\\$&").replaceAll("*", ".*");
+    const tags = tag.split("*").map(RegExp.escape).join(".*");
     return {
       name: tag,
       tags: new RegExp(`^${tags}$`),

@@ -103,8 +103,6 @@ const FORMS: readonly (readonly [what: string, pattern: string])[] = [
 const QUOTED = /^([ENXb]?'|"|\$[a-z]*\$)(.*?)(['"]|\$[a-z]*\$)?$/s;
 const UNIT = /^[\w@.-]+\.(?:service|target|mount|socket|timer|scope|slice)$/;
 
-const escaped = (text: string): string => text.replace(/[^\w\s]/g, "\\$&");
-
 /** Gives each name one substitute, such as `host-2`. */
 class Substitutes {
   readonly known = new Map<string, string>();
@@ -191,7 +189,7 @@ function hider(
   const names = [...substitutes.known.keys(), ...paths].sort((a, b) => b.length - a.length);
   const forms = FORMS.map(([what, form]) => `(?<${what}>${form})`);
   // The domain behind a name goes with it.
-  const known = `(?<name>${names.map(escaped).join("|") || "(?!)"})(?![A-Za-z0-9])(?:\\.${DOMAIN})?`;
+  const known = `(?<name>${names.map(RegExp.escape).join("|") || "(?!)"})(?![A-Za-z0-9])(?:\\.${DOMAIN})?`;
   const pattern = new RegExp(`(?<![A-Za-z0-9])(?:${[known, ...forms].join("|")})`, "g");
   return (text) =>
     withoutSecrets(text).replace(pattern, (found: string, ...rest: readonly unknown[]) => {

@@ -43,9 +43,7 @@ export function setProbes(probes: readonly Probe[], tap: Tap): () => void {
         ? `globalThis[Symbol.for("${NOTE}")](${i}, () => (${each.expression}))`
         : [],
     );
-    const names = [file, encodeURI(file)].map((name) =>
-      name.replace(/^\.?\//, "").replace(/[^\w/]/g, "\\$&"),
-    );
+    const names = [file, encodeURI(file)].map((name) => RegExp.escape(name.replace(/^\.?\//, "")));
     session.post("Debugger.setBreakpointByUrl", {
       urlRegex: `/(?:${names.join("|")})(?:$|\\?)`,
       lineNumber: line - 1,

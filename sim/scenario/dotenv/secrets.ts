@@ -139,9 +139,7 @@ export class Secrets {
     if (replacements.length === 0) return unchanged;
     const replace = replacerOf(replacements);
     const beginnings = new Set(replacements.map(([, value]) => value.slice(0, MASKED_LENGTH_MIN)));
-    const suspect = new RegExp(
-      [...beginnings].map((each) => each.replace(/\W/g, "\\$&")).join("|"),
-    );
+    const suspect = new RegExp([...beginnings].map(RegExp.escape).join("|"));
     this.#beginning = suspect;
     return (text) => {
       if (!suspect.test(text)) return text;

@@ -59,8 +59,7 @@ function isSecretBetween({ reference, text, isOfLogin }: ShortForm, before: stri
 export function shortMaskerOf(forms: readonly ShortForm[]): (text: string) => string {
   if (forms.length === 0) return (text) => text;
   const values = [...new Set(forms.map(({ text }) => text))].sort((a, b) => b.length - a.length);
-  const escaped = values.map((each) => each.replace(/\W/g, "\\$&"));
-  const suspect = new RegExp(["\\$\\{[\\w.-]+\\}", ...escaped].join("|"), "g");
+  const suspect = new RegExp(["\\$\\{[\\w.-]+\\}", ...values.map(RegExp.escape)].join("|"), "g");
   return (text) =>
     text.replace(suspect, (found, at: number) => {
       const before = text.slice(Math.max(0, at - CONTEXT_LENGTH), at);

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -12,19 +12,15 @@ export function withCrate(
   variables: Readonly<Record<string, string>>,
   use: (programs: string) => void,
 ): void {
-  const folder = mkdtempSync(join(tmpdir(), `orrery-${name}-`));
-  try {
-    cpSync(new URL(`peers/${name}`, import.meta.url), folder, { recursive: true });
-    const { error, status, stderr } = spawnSync("cargo", ["build", "--release", "--quiet"], {
-      cwd: folder,
-      env: { ...process.env, ...variables },
-      encoding: "utf8",
-    });
-    if (error !== undefined) console.log("  the peers are skipped: no cargo on this machine");
-    else if (status !== 0)
-      console.log(`  the peers are skipped: cargo build failed: ${stderr.trim()}`);
-    else use(join(process.env.CARGO_TARGET_DIR ?? join(folder, "target"), "release"));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), `orrery-${name}-`));
+  cpSync(new URL(`peers/${name}`, import.meta.url), folder.path, { recursive: true });
+  const { error, status, stderr } = spawnSync("cargo", ["build", "--release", "--quiet"], {
+    cwd: folder.path,
+    env: { ...process.env, ...variables },
+    encoding: "utf8",
+  });
+  if (error !== undefined) console.log("  the peers are skipped: no cargo on this machine");
+  else if (status !== 0)
+    console.log(`  the peers are skipped: cargo build failed: ${stderr.trim()}`);
+  else use(join(process.env.CARGO_TARGET_DIR ?? join(folder.path, "target"), "release"));
 }

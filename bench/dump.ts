@@ -1,4 +1,4 @@
-import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs";
+import { closeSync, mkdtempDisposableSync, openSync, statSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { dump } from "js-yaml";
@@ -110,27 +110,23 @@ function writeDumps(nodes: number, json: string, yaml: string): number {
 /** `orrery plan drain` of one node of a large cluster, which is mostly the reading of its dump. */
 export function benchDump(): void {
   console.log("dump: orrery plan drain --node, with 1,000 nodes and 30,000 pods, in CPU time");
-  const folder = mkdtempSync(join(tmpdir(), "orrery-dump-"));
-  try {
-    const [json, yaml] = [join(folder, "cluster.json"), join(folder, "cluster.yaml")];
-    let floor = { name: "JSON.parse on each item", seconds: writeDumps(1_000, json, yaml) };
-    print(floor.name, `${floor.seconds.toFixed(1)} s`);
-    for (const [name, file] of Object.entries({ JSON: json, YAML: yaml })) {
-      const { megabytes, seconds } = measureFinding(
-        folder,
-        "plan",
-        "drain",
-        file,
-        "--node",
-        "node-1",
-      );
-      print(
-        `${Math.round(statSync(file).size / 1e6)} MB of ${name}`,
-        `${seconds.toFixed(1)} s, ${megabytes} MB; ${(seconds / floor.seconds).toFixed(1)} times ${floor.name}`,
-      );
-      floor = { name, seconds };
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-dump-"));
+  const [json, yaml] = [join(folder.path, "cluster.json"), join(folder.path, "cluster.yaml")];
+  let floor = { name: "JSON.parse on each item", seconds: writeDumps(1_000, json, yaml) };
+  print(floor.name, `${floor.seconds.toFixed(1)} s`);
+  for (const [name, file] of Object.entries({ JSON: json, YAML: yaml })) {
+    const { megabytes, seconds } = measureFinding(
+      folder.path,
+      "plan",
+      "drain",
+      file,
+      "--node",
+      "node-1",
+    );
+    print(
+      `${Math.round(statSync(file).size / 1e6)} MB of ${name}`,
+      `${seconds.toFixed(1)} s, ${megabytes} MB; ${(seconds / floor.seconds).toFixed(1)} times ${floor.name}`,
+    );
+    floor = { name, seconds };
   }
 }

@@ -1,5 +1,5 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -18,25 +18,21 @@ const RUNS = 5;
 /** The CPU time until `orrery replay` and lnav show a line of a log on a terminal. It needs Linux, and `script` of util-linux. */
 export async function benchFirstFrame(): Promise<void> {
   console.log(`first-frame: CPU time until a terminal shows a line, the median of ${RUNS} runs`);
-  const folder = mkdtempSync(join(tmpdir(), "orrery-first-frame-"));
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-first-frame-"));
   const hasLnav = spawnSync("lnav", ["-V"]).status === 0;
-  try {
-    for (const megabytes of [1, 20, 200]) {
-      const file = join(folder, "journal.log");
-      writeJournal(file, megabytes * 1e6);
-      const own = await medianSeconds([...REPLAY, file], "cp-1", folder);
-      const lnav = hasLnav ? await medianSeconds(["lnav", file], "cp-1", folder) : null;
-      const peer = lnav === null ? "is not installed" : `${lnav.toFixed(2)} s`;
-      print(`${megabytes} MB of journal`, `${own.toFixed(2)} s; lnav ${peer}`);
-      if (lnav !== null && megabytes >= 20 && own > RATIO_MAX * lnav) process.exitCode = 1;
-    }
-    const log = join(folder, "long.orlog");
-    writeLongLog(log, join(root, "scenarios/first-light.yaml"), 1_000_000);
-    const own = await medianSeconds([...REPLAY, log], "core-", folder);
-    print("a run of a million records", `${own.toFixed(2)} s`);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  for (const megabytes of [1, 20, 200]) {
+    const file = join(folder.path, "journal.log");
+    writeJournal(file, megabytes * 1e6);
+    const own = await medianSeconds([...REPLAY, file], "cp-1", folder.path);
+    const lnav = hasLnav ? await medianSeconds(["lnav", file], "cp-1", folder.path) : null;
+    const peer = lnav === null ? "is not installed" : `${lnav.toFixed(2)} s`;
+    print(`${megabytes} MB of journal`, `${own.toFixed(2)} s; lnav ${peer}`);
+    if (lnav !== null && megabytes >= 20 && own > RATIO_MAX * lnav) process.exitCode = 1;
   }
+  const log = join(folder.path, "long.orlog");
+  writeLongLog(log, join(root, "scenarios/first-light.yaml"), 1_000_000);
+  const own = await medianSeconds([...REPLAY, log], "core-", folder.path);
+  print("a run of a million records", `${own.toFixed(2)} s`);
 }
 
 async function medianSeconds(

@@ -1,4 +1,4 @@
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
+import { closeSync, mkdtempDisposableSync, openSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { journalText } from "./journal-text.js";
@@ -12,37 +12,33 @@ const MEGABYTES_MAX = 300;
 /** Explains 200 MB of journal beside lnav, which only indexes and counts its lines, and then 2 GB. `--short` leaves these out. */
 export function benchImport(): void {
   console.log("import: orrery explain on the text of a journal");
-  const folder = mkdtempSync(join(tmpdir(), "orrery-import-"));
-  try {
-    const file = join(folder, "cp-1.log");
-    writeJournal(file, 200e6);
-    const own = explain(file, folder);
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-import-"));
+  const file = join(folder.path, "cp-1.log");
+  writeJournal(file, 200e6);
+  const own = explain(file, folder.path);
+  print(
+    "200 MB",
+    `${own.seconds.toFixed(1)} s of CPU, ${own.megabytes} MB (at most ${MEGABYTES_MAX})`,
+  );
+  const lnav = measure(folder.path, "lnav", "-n", "-c", ";SELECT count(*) FROM all_logs", file);
+  const ratio = own.seconds / (lnav?.seconds ?? Number.POSITIVE_INFINITY);
+  if (lnav === null) print("lnav", "skipped: it is not installed");
+  else {
     print(
-      "200 MB",
-      `${own.seconds.toFixed(1)} s of CPU, ${own.megabytes} MB (at most ${MEGABYTES_MAX})`,
+      `lnav, counting ${/\d+/.exec(lnav.out)?.[0]} lines`,
+      `${lnav.seconds.toFixed(1)} s of CPU`,
     );
-    const lnav = measure(folder, "lnav", "-n", "-c", ";SELECT count(*) FROM all_logs", file);
-    const ratio = own.seconds / (lnav?.seconds ?? Number.POSITIVE_INFINITY);
-    if (lnav === null) print("lnav", "skipped: it is not installed");
-    else {
-      print(
-        `lnav, counting ${/\d+/.exec(lnav.out)?.[0]} lines`,
-        `${lnav.seconds.toFixed(1)} s of CPU`,
-      );
-      print("Orrery takes", `${ratio.toFixed(2)} times as long (at most ${RATIO_MAX})`);
-    }
-    if (ratio > RATIO_MAX || own.megabytes > MEGABYTES_MAX) process.exitCode = 1;
-    if (process.argv.includes("--short")) return;
-    writeJournal(file, 2e9);
-    const large = explain(file, folder);
-    print(
-      "2 GB",
-      `${(large.seconds / own.seconds).toFixed(1)} times as long as 200 MB, ${large.megabytes} MB`,
-    );
-    if (large.megabytes > MEGABYTES_MAX) process.exitCode = 1;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+    print("Orrery takes", `${ratio.toFixed(2)} times as long (at most ${RATIO_MAX})`);
   }
+  if (ratio > RATIO_MAX || own.megabytes > MEGABYTES_MAX) process.exitCode = 1;
+  if (process.argv.includes("--short")) return;
+  writeJournal(file, 2e9);
+  const large = explain(file, folder.path);
+  print(
+    "2 GB",
+    `${(large.seconds / own.seconds).toFixed(1)} times as long as 200 MB, ${large.megabytes} MB`,
+  );
+  if (large.megabytes > MEGABYTES_MAX) process.exitCode = 1;
 }
 
 export function writeJournal(path: string, bytes: number): void {

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -75,18 +75,14 @@ function comparePorcupine(dataDir: string, first: readonly Row[], ours: readonly
 /** Builds and runs the program in `peers/porcupine`. Returns the reason if that fails. */
 function porcupine(folder: string): Row[] | string {
   const source = join(root, "bench/peers/porcupine");
-  const target = mkdtempSync(join(tmpdir(), "orrery-porcupine-"));
-  try {
-    const program = join(target, "porcupine");
-    const build = spawnSync("go", ["build", "-o", program, "."], { cwd: source, encoding: "utf8" });
-    if (build.error !== undefined) return "no go on this machine";
-    if (build.status !== 0) return `go build failed: ${build.stderr.trim()}`;
-    const run = spawnSync(program, [folder, String(REPEATS)], { encoding: "utf8" });
-    if (run.status !== 0) return `it failed: ${run.stderr.trim()}`;
-    return JSON.parse(run.stdout) as Row[];
-  } finally {
-    rmSync(target, { recursive: true, force: true });
-  }
+  using target = mkdtempDisposableSync(join(tmpdir(), "orrery-porcupine-"));
+  const program = join(target.path, "porcupine");
+  const build = spawnSync("go", ["build", "-o", program, "."], { cwd: source, encoding: "utf8" });
+  if (build.error !== undefined) return "no go on this machine";
+  if (build.status !== 0) return `go build failed: ${build.stderr.trim()}`;
+  const run = spawnSync(program, [folder, String(REPEATS)], { encoding: "utf8" });
+  if (run.status !== 0) return `it failed: ${run.stderr.trim()}`;
+  return JSON.parse(run.stdout) as Row[];
 }
 
 function report(label: string, rows: readonly Row[]): void {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { mkdtempDisposableSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { LogWriter, openLog } from "../adapters/files/orlog/index.js";
@@ -27,12 +27,8 @@ export function benchLog(): void {
     for (const line of bare) if (!decoder.line(line).ok) throw new Error("a line is damaged");
   });
   print("decode (checksum, JSON, shape, order)", perSecond(decoding));
-  const folder = mkdtempSync(join(tmpdir(), "orrery-bench-log-"));
-  try {
-    benchFile(join(folder, "bench.orlog"), records);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-bench-log-"));
+  benchFile(join(folder.path, "bench.orlog"), records);
 }
 
 function benchFile(path: string, records: readonly LogRecord[]): void {

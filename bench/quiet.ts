@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
@@ -25,22 +25,18 @@ const RUNS: Readonly<Record<string, LongRun>> = {
 /** Measures `orrery run` of long rollouts as a user starts it, with a log and a report. */
 export function benchQuiet(): void {
   console.log("quiet: orrery run --out of a rollout to 8 hosts an hour, in CPU time");
-  const folder = mkdtempSync(join(tmpdir(), "orrery-quiet-"));
-  const [file, log] = [join(folder, "week.yaml"), join(folder, "week.orlog")];
-  try {
-    for (const [name, run] of Object.entries(RUNS)) {
-      writeScenario(folder, file, run);
-      const words = ["run", file, "--out", log, "--overwrite", "--quiet"];
-      const { megabytes, out, seconds } = measureOrrery(folder, ...words);
-      const events = Number(/([\d,]+) events/.exec(out)?.[1]?.replaceAll(",", ""));
-      const size = Math.round(statSync(log).size / 1e6);
-      print(
-        name,
-        `${seconds.toFixed(1)} s, ${megabytes} MB; ${figure(events)} events, ${size} MB of log`,
-      );
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-quiet-"));
+  const [file, log] = [join(folder.path, "week.yaml"), join(folder.path, "week.orlog")];
+  for (const [name, run] of Object.entries(RUNS)) {
+    writeScenario(folder.path, file, run);
+    const words = ["run", file, "--out", log, "--overwrite", "--quiet"];
+    const { megabytes, out, seconds } = measureOrrery(folder.path, ...words);
+    const events = Number(/([\d,]+) events/.exec(out)?.[1]?.replaceAll(",", ""));
+    const size = Math.round(statSync(log).size / 1e6);
+    print(
+      name,
+      `${seconds.toFixed(1)} s, ${megabytes} MB; ${figure(events)} events, ${size} MB of log`,
+    );
   }
 }
 

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { mkdtempDisposableSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Writable } from "node:stream";
@@ -32,20 +32,16 @@ export const REPLAYS: Readonly<Record<string, (path: string) => void | Promise<v
 export function benchReplay(): void {
   const count = Number(process.env.ORRERY_RECORDS ?? 10_000_000);
   console.log(`replay: a log of ${figure(count)} records of 100 hosts; CPU time`);
-  const folder = mkdtempSync(join(tmpdir(), "orrery-bench-replay-"));
-  try {
-    const path = join(folder, "long.orlog");
-    writeLongLog(path, join(root, "scenarios/first-light.yaml"), count);
-    for (const name of Object.keys(REPLAYS)) {
-      const words = [join(root, "dist/bench/alone.js"), name, path];
-      const { status } = spawnSync(process.execPath, words, { stdio: "inherit" });
-      if (status !== 0) throw new Error(`${name} failed`);
-    }
-    const [log, index] = [statSync(path).size, statSync(`${path}.idx`).size];
-    print("size", `${figure(log)}B, and ${figure(index)}B of index`);
-  } finally {
-    rmSync(folder, { recursive: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-bench-replay-"));
+  const path = join(folder.path, "long.orlog");
+  writeLongLog(path, join(root, "scenarios/first-light.yaml"), count);
+  for (const name of Object.keys(REPLAYS)) {
+    const words = [join(root, "dist/bench/alone.js"), name, path];
+    const { status } = spawnSync(process.execPath, words, { stdio: "inherit" });
+    if (status !== 0) throw new Error(`${name} failed`);
   }
+  const [log, index] = [statSync(path).size, statSync(`${path}.idx`).size];
+  print("size", `${figure(log)}B, and ${figure(index)}B of index`);
 }
 
 function placesOf(path: string) {

@@ -1,7 +1,7 @@
 /** The real servers of the benchmarks `native` and `sweep`. */
 
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -54,16 +54,12 @@ export const bundled = (name: string): string[] => [
 export async function withProcfile(
   task: (procfile: string) => Promise<void> | void,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "orrery-native-"));
-  try {
-    chmodSync(folder, 0o777);
-    // initdb refuses root.
-    const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
-    const options = { cwd: folder, stdio: "ignore", ...user } as const;
-    execFileSync(`${postgresFolder()}/initdb`, ["--no-sync", "-U", "app", "pg"], options);
-    if (user.uid !== undefined) execFileSync("chown", ["-R", "0:0", folder]);
-    await task(join(folder, "Procfile"));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-native-"));
+  chmodSync(folder.path, 0o777);
+  // initdb refuses root.
+  const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+  const options = { cwd: folder.path, stdio: "ignore", ...user } as const;
+  execFileSync(`${postgresFolder()}/initdb`, ["--no-sync", "-U", "app", "pg"], options);
+  if (user.uid !== undefined) execFileSync("chown", ["-R", "0:0", folder.path]);
+  await task(join(folder.path, "Procfile"));
 }

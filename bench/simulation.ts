@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -104,29 +104,25 @@ function simulate(scenario: Scenario, runs: number): void {
 
 function simulateDay(file: string): void {
   tuneEngine(true);
-  const folder = mkdtempSync(join(tmpdir(), "orrery-day-"));
-  try {
-    const path = join(folder, "day.orlog");
-    const scenario = firstLight(file, DAY);
-    const origin = { scenario, seed: 1, plan: NO_FAULTS };
-    const created = LogWriter.create(path, runHeader(origin), { sync: "close" });
-    if (!created.ok) throw new Error("the log cannot be created");
-    const writer = created.value;
-    const simulation = createSimulation(origin, { record: (record) => void writer.write(record) });
-    const start = process.hrtime.bigint();
-    simulation.advance(scenario.duration);
-    const summary = simulation.finish();
-    const problem = writer.close();
-    if (problem !== null) throw new Error(problem.found);
-    const seconds = Number(process.hrtime.bigint() - start) / 1e9;
-    const peak = Math.round(process.resourceUsage().maxRSS / 1024);
-    print("peak resident memory", `${peak} MB`);
-    print("log", `${writer.records} records, ${figure(statSync(path).size)}B`);
-    print(
-      `${summary.events} events in ${seconds.toFixed(1)} s`,
-      `${Math.round(86_400 / seconds)} simulated s/s`,
-    );
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-day-"));
+  const path = join(folder.path, "day.orlog");
+  const scenario = firstLight(file, DAY);
+  const origin = { scenario, seed: 1, plan: NO_FAULTS };
+  const created = LogWriter.create(path, runHeader(origin), { sync: "close" });
+  if (!created.ok) throw new Error("the log cannot be created");
+  const writer = created.value;
+  const simulation = createSimulation(origin, { record: (record) => void writer.write(record) });
+  const start = process.hrtime.bigint();
+  simulation.advance(scenario.duration);
+  const summary = simulation.finish();
+  const problem = writer.close();
+  if (problem !== null) throw new Error(problem.found);
+  const seconds = Number(process.hrtime.bigint() - start) / 1e9;
+  const peak = Math.round(process.resourceUsage().maxRSS / 1024);
+  print("peak resident memory", `${peak} MB`);
+  print("log", `${writer.records} records, ${figure(statSync(path).size)}B`);
+  print(
+    `${summary.events} events in ${seconds.toFixed(1)} s`,
+    `${Math.round(86_400 / seconds)} simulated s/s`,
+  );
 }

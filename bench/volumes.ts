@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { longhornNodes, volume } from "../adapters/inventory/kubernetes/testing/longhorn.js";
@@ -41,30 +41,26 @@ export function benchVolumes(): void {
   console.log(
     `volumes: plans for ${NODES} nodes and 30,000 pods, with ${VOLUMES} volumes of Longhorn and without, in CPU time`,
   );
-  const folder = mkdtempSync(join(tmpdir(), "orrery-volumes-"));
-  try {
-    const files = clusters().map((items, i) => {
-      const file = join(folder, `${i}.json`);
-      // kubectl leaves these out unless it is asked for them.
-      const shown = (key: string, value: unknown): unknown =>
-        key === "managedFields" ? undefined : value;
-      writeFileSync(file, JSON.stringify({ apiVersion: "v1", items, kind: "List" }, shown, 4));
-      return file;
-    });
-    for (const question of QUESTIONS) {
-      const rounds = Array.from({ length: ROUNDS }, () =>
-        files.map((file) => measureFinding(folder, "plan", ...question.split(" "), file)),
-      );
-      const [without = 0, withVolumes = 0] = files.map((_, i) =>
-        Math.min(...rounds.map((round) => round[i]?.seconds ?? 0)),
-      );
-      print(
-        `plan ${question}`,
-        `${withVolumes.toFixed(1)} s, and ${without.toFixed(1)} s without: ${(withVolumes / without).toFixed(2)} times`,
-      );
-      print("  its answer", rounds[0]?.[1]?.out.split("\n")[0]?.slice(0, 100) ?? "");
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-volumes-"));
+  const files = clusters().map((items, i) => {
+    const file = join(folder.path, `${i}.json`);
+    // kubectl leaves these out unless it is asked for them.
+    const shown = (key: string, value: unknown): unknown =>
+      key === "managedFields" ? undefined : value;
+    writeFileSync(file, JSON.stringify({ apiVersion: "v1", items, kind: "List" }, shown, 4));
+    return file;
+  });
+  for (const question of QUESTIONS) {
+    const rounds = Array.from({ length: ROUNDS }, () =>
+      files.map((file) => measureFinding(folder.path, "plan", ...question.split(" "), file)),
+    );
+    const [without = 0, withVolumes = 0] = files.map((_, i) =>
+      Math.min(...rounds.map((round) => round[i]?.seconds ?? 0)),
+    );
+    print(
+      `plan ${question}`,
+      `${withVolumes.toFixed(1)} s, and ${without.toFixed(1)} s without: ${(withVolumes / without).toFixed(2)} times`,
+    );
+    print("  its answer", rounds[0]?.[1]?.out.split("\n")[0]?.slice(0, 100) ?? "");
   }
 }

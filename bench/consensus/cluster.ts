@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Store } from "./mistakes.js";
@@ -17,22 +17,18 @@ export async function withCluster<T>(
   { store, bug, members }: Cluster,
   task: (folder: string, flags: readonly string[]) => T | Promise<T>,
 ): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), "orrery-consensus-"));
-  try {
-    const program = `${store}.mjs`;
-    copyFileSync(new URL(program, import.meta.url), join(folder, program));
-    const lines = [..."abcde".slice(0, members)].map(
-      (host, i) => `${host}: node ${program} ${i + 1}\n`,
-    );
-    writeFileSync(join(folder, "Procfile"), lines.join(""));
-    const reads = bug.startsWith("read-")
-      ? ["--read", "LGET {key}", "--properties", "linearizable"]
-      : ["--read", "GET {key}"];
-    return await task(folder, [
-      ...["--procfile", "Procfile", "--env", `BUG=${bug}`, "--env", `MEMBERS=${members}`],
-      ...["--ports", `6001-${6000 + members}`, "--write", "SET {key} {value}", ...reads],
-    ]);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-consensus-"));
+  const program = `${store}.mjs`;
+  copyFileSync(new URL(program, import.meta.url), join(folder.path, program));
+  const lines = [..."abcde".slice(0, members)].map(
+    (host, i) => `${host}: node ${program} ${i + 1}\n`,
+  );
+  writeFileSync(join(folder.path, "Procfile"), lines.join(""));
+  const reads = bug.startsWith("read-")
+    ? ["--read", "LGET {key}", "--properties", "linearizable"]
+    : ["--read", "GET {key}"];
+  return await task(folder.path, [
+    ...["--procfile", "Procfile", "--env", `BUG=${bug}`, "--env", `MEMBERS=${members}`],
+    ...["--ports", `6001-${6000 + members}`, "--write", "SET {key} {value}", ...reads],
+  ]);
 }

@@ -1,4 +1,4 @@
-import { lstatSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { lstatSync, mkdtempDisposableSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -124,15 +124,12 @@ function openIndex(reader: LogReader, bytesMax: number): Indexed | null {
 
 /** Writes an index that disappears with this process. */
 function writeElsewhere(reader: LogReader): Indexed | null {
-  let folder: string | null = null;
   try {
-    folder = mkdtempSync(join(tmpdir(), "orrery-index-"));
-    return write(reader, join(folder, "index"));
+    // The open file can still be read after the folder is gone.
+    using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-index-"));
+    return write(reader, join(folder.path, "index"));
   } catch {
     return null;
-  } finally {
-    // The open file can still be read.
-    if (folder !== null) rmSync(folder, { recursive: true, force: true });
   }
 }
 

@@ -3,7 +3,7 @@
  * Without an argument it writes the animation docs/replay.svg. With a log that has a trace, it writes docs/lanes.svg.
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -39,10 +39,10 @@ const LANES: readonly Step[] = [
   [["t"], "c cause", "", 1],
 ];
 
-const folder = mkdtempSync(join(tmpdir(), "orrery-picture-"));
+using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-picture-"));
 const tmux = (...words: readonly string[]): string =>
-  execFileSync("tmux", ["-u", "-f", "/dev/null", "-S", join(folder, "tmux"), ...words], {
-    cwd: folder,
+  execFileSync("tmux", ["-u", "-f", "/dev/null", "-S", join(folder.path, "tmux"), ...words], {
+    cwd: folder.path,
     encoding: "utf8",
   });
 
@@ -61,17 +61,13 @@ async function record(log: string, steps: readonly Step[]): Promise<Shot[]> {
   }
 }
 
-try {
-  const [given] = process.argv.slice(2);
-  const [node = "", ...words] = [...ORRERY, "check", "sample:notes", "--out", "failure"];
-  if (given === undefined) spawnSync(node, words, { cwd: folder });
-  const shots = await (given === undefined
-    ? record("failure", REPLAY)
-    : record(resolve(given), LANES));
-  writeFileSync(
-    new URL(`../../docs/${given === undefined ? "replay" : "lanes"}.svg`, import.meta.url),
-    screensAsSvg(shots, COLUMNS, ROWS),
-  );
-} finally {
-  rmSync(folder, { recursive: true });
-}
+const [given] = process.argv.slice(2);
+const [node = "", ...words] = [...ORRERY, "check", "sample:notes", "--out", "failure"];
+if (given === undefined) spawnSync(node, words, { cwd: folder.path });
+const shots = await (given === undefined
+  ? record("failure", REPLAY)
+  : record(resolve(given), LANES));
+writeFileSync(
+  new URL(`../../docs/${given === undefined ? "replay" : "lanes"}.svg`, import.meta.url),
+  screensAsSvg(shots, COLUMNS, ROWS),
+);

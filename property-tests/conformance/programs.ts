@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdtempDisposableSync, readdirSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -23,17 +23,13 @@ export const programPairs: Suite = {
     const sources = PARTS.map((part) => join(dataDir, part)).filter(existsSync);
     if (sources.length === 0) return report.skip("programs");
     // The programs import etcd3, so they need a node_modules above them.
-    const copy = mkdtempSync(join(tmpdir(), "orrery-programs-"));
-    try {
-      for (const source of sources) cpSync(source, copy, { recursive: true });
-      const packages = fileURLToPath(new URL("../../node_modules", import.meta.url));
-      symlinkSync(packages, join(copy, "node_modules"));
-      for (const name of readdirSync(copy).sort()) {
-        const folder = join(copy, name);
-        if (existsSync(join(folder, "wrong.js"))) await checkPair(name, folder, report, isFull);
-      }
-    } finally {
-      rmSync(copy, { recursive: true, force: true });
+    using copy = mkdtempDisposableSync(join(tmpdir(), "orrery-programs-"));
+    for (const source of sources) cpSync(source, copy.path, { recursive: true });
+    const packages = fileURLToPath(new URL("../../node_modules", import.meta.url));
+    symlinkSync(packages, join(copy.path, "node_modules"));
+    for (const name of readdirSync(copy.path).sort()) {
+      const folder = join(copy.path, name);
+      if (existsSync(join(folder, "wrong.js"))) await checkPair(name, folder, report, isFull);
     }
   },
 };

@@ -1,5 +1,5 @@
 /** Runs CPython's own tests as a native program. Each name in `tests.txt` passes on Linux 7.3 for a user without privileges. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -41,24 +41,20 @@ function options(): Options {
 
 /** Returns the outcomes of the first tests, at least one. A test that ends the run is the last. */
 async function simulate({ python, names, seed }: Options): Promise<Outcome[]> {
-  const folder = mkdtempSync(join(tmpdir(), "orrery-cpython-"));
-  try {
-    copyFileSync(`${FOLDER}/each.py`, join(folder, "each.py"));
-    writeFileSync(join(folder, "list"), names.join("\n"));
-    writeFileSync(join(folder, "Procfile"), `app: LANG=C.UTF-8 ${python} each.py list`);
-    const { scenario } = cluster({ faults: "none", duration: "3h" }).procfile(
-      join(folder, "Procfile"),
-    );
-    const { lives, violations } = await runLives(withRulesAndDate(scenario), seed, 1);
-    const { printed = "", ending } = lives[0] ?? {};
-    const outcomes = outcomesIn(printed);
-    const name = names[outcomes.length];
-    if (name === undefined) return outcomes;
-    const detail = [...violations, JSON.stringify(ending), printed.slice(-300)].join(" ");
-    return [...outcomes, { name, result: "ended the run", detail }];
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-cpython-"));
+  copyFileSync(`${FOLDER}/each.py`, join(folder.path, "each.py"));
+  writeFileSync(join(folder.path, "list"), names.join("\n"));
+  writeFileSync(join(folder.path, "Procfile"), `app: LANG=C.UTF-8 ${python} each.py list`);
+  const { scenario } = cluster({ faults: "none", duration: "3h" }).procfile(
+    join(folder.path, "Procfile"),
+  );
+  const { lives, violations } = await runLives(withRulesAndDate(scenario), seed, 1);
+  const { printed = "", ending } = lives[0] ?? {};
+  const outcomes = outcomesIn(printed);
+  const name = names[outcomes.length];
+  if (name === undefined) return outcomes;
+  const detail = [...violations, JSON.stringify(ending), printed.slice(-300)].join(" ");
+  return [...outcomes, { name, result: "ended the run", detail }];
 }
 
 async function compare(chosen: Options): Promise<number> {

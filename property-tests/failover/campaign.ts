@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -120,15 +120,11 @@ function compareStored(
   url: string,
   load: Load,
 ): void {
-  const folder = mkdtempSync(join(tmpdir(), "orrery-failover-"));
-  try {
-    execFileSync(command, [...words, "update-service", "copy", url, folder, "--backup"]);
-    const stored = readServiceState(folder);
-    if (stored === null) throw new Error("the database is empty");
-    load.compareWith(stored.state);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-failover-"));
+  execFileSync(command, [...words, "update-service", "copy", url, folder.path, "--backup"]);
+  const stored = readServiceState(folder.path);
+  if (stored === null) throw new Error("the database is empty");
+  load.compareWith(stored.state);
 }
 
 /** Prints what it has seen, and returns the violations. The seed fixes the order of the faults and the pauses between them. */

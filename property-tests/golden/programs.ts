@@ -4,7 +4,7 @@
  */
 import { execFile, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openLog } from "../../adapters/files/orlog/index.js";
@@ -117,22 +117,18 @@ export function goVersion(): string | null {
  * @throws Error with the command's output if it has written no whole log
  */
 export async function hashesOfCommand(orrery: string, { options }: ProgramRun): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "orrery-golden-"));
-  try {
-    const path = join(folder, "run.orlog");
-    const { code, output } = await execute([orrery, "run", "--quiet", ...options, "--out", path]);
-    const log = openLog(path);
-    if (!log.ok) throw new Error(output);
-    const hash = createHash("sha256");
-    const isWhole = log.value.verify().kind === "ended";
-    for (const record of log.value.records())
-      hash.update(JSON.stringify({ ...record, judgement: undefined }));
-    log.value.close();
-    if (!isWhole) throw new Error(output);
-    return `exit ${code} log ${hash.digest("hex").slice(0, 16)}`;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-golden-"));
+  const path = join(folder.path, "run.orlog");
+  const { code, output } = await execute([orrery, "run", "--quiet", ...options, "--out", path]);
+  const log = openLog(path);
+  if (!log.ok) throw new Error(output);
+  const hash = createHash("sha256");
+  const isWhole = log.value.verify().kind === "ended";
+  for (const record of log.value.records())
+    hash.update(JSON.stringify({ ...record, judgement: undefined }));
+  log.value.close();
+  if (!isWhole) throw new Error(output);
+  return `exit ${code} log ${hash.digest("hex").slice(0, 16)}`;
 }
 
 function execute(words: readonly string[]): Promise<{ code: unknown; output: string }> {

@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -64,24 +64,20 @@ export async function gptOracle(
     if (spawnSync(tool, ["--version"]).error === undefined) continue;
     return { seed, ...counts, difference: null, skipped: `${tool} is not installed` };
   }
-  const folder = mkdtempSync(join(tmpdir(), "orrery-gpt-"));
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-gpt-"));
   let difference: GptReport["difference"] = null;
   /** Makes every `DISKS`th edit, on a disk of its own. */
   const editDisk = async (number: number): Promise<void> => {
     const draws = createGenerator(seed, `gpt:${number}`);
-    const disk = new Disk(join(folder, `disk-${number}.img`), draws);
+    const disk = new Disk(join(folder.path, `disk-${number}.img`), draws);
     for (let edit = number; edit <= edits && difference === null; edit += DISKS) {
       const text = await disk.edit(counts);
       if (text !== null) difference ??= { disk: number, edit, text };
       if (edit % 1_000 === 0) tell(`edit ${edit}`);
     }
   };
-  try {
-    await Promise.all(Array.from({ length: DISKS }, (_, i) => editDisk(i + 1)));
-    return { seed, ...counts, difference, skipped: null };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  await Promise.all(Array.from({ length: DISKS }, (_, i) => editDisk(i + 1)));
+  return { seed, ...counts, difference, skipped: null };
 }
 
 export function describeGptReport({ seed, written, read, cuts, difference }: GptReport): string {

@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import { join, posix } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { openFile } from "../cache/index.js";
 import { beyondLimit, IMAGE_LIMITS, ImageError } from "./refusals.js";
 
 export interface Part {
@@ -34,12 +35,9 @@ function partOfFile(path: string): Part | undefined {
   const stats = fs.statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) return undefined;
   const read = (at: number, size: number): Buffer => {
-    const [fd, bytes] = [fs.openSync(path, "r"), Buffer.allocUnsafe(size)];
-    try {
-      return bytes.subarray(0, fs.readSync(fd, bytes, 0, size, at));
-    } finally {
-      fs.closeSync(fd);
-    }
+    using file = openFile(path);
+    const bytes = Buffer.allocUnsafe(size);
+    return bytes.subarray(0, fs.readSync(file.fd, bytes, 0, size, at));
   };
   return { size: stats.size, read };
 }

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { join } from "node:path";
+import { openFile } from "../cache/index.js";
 
 /** `seal` has the hash of all contents. `stamp` describes the files at a time when they had that hash, which saves reading them. */
 const MARKS = { seal: "seal", stamp: "stamp" } as const;
@@ -20,15 +21,11 @@ const filesIn = (folder: string): string[] =>
 function sealOf(folder: string): string {
   const [hash, chunk] = [createHash("sha1"), Buffer.allocUnsafe(CHUNK_BYTES)];
   for (const name of filesIn(folder)) {
-    const fd = fs.openSync(join(folder, name), "r");
-    try {
-      const { size, mode } = fs.fstatSync(fd);
-      hash.update(`${name} ${size} ${mode & fs.constants.S_IXUSR}\n`);
-      for (let count = fs.readSync(fd, chunk); count > 0; count = fs.readSync(fd, chunk))
-        hash.update(chunk.subarray(0, count));
-    } finally {
-      fs.closeSync(fd);
-    }
+    using file = openFile(join(folder, name));
+    const { size, mode } = fs.fstatSync(file.fd);
+    hash.update(`${name} ${size} ${mode & fs.constants.S_IXUSR}\n`);
+    for (let count = fs.readSync(file.fd, chunk); count > 0; count = fs.readSync(file.fd, chunk))
+      hash.update(chunk.subarray(0, count));
   }
   return hash.digest("hex");
 }

@@ -8,6 +8,7 @@ import zlib from "node:zlib";
 import {
   cacheFolder,
   keepAs,
+  openFile,
   pruneFolder,
   releaseSignals,
   removeTemporary,
@@ -55,12 +56,8 @@ function decoderOf(part: Part): Transform {
 
 async function writeContent(path: string, chunks: AsyncIterable<unknown>): Promise<void> {
   // A program may make any file executable.
-  const fd = fs.openSync(path, "wx", 0o500);
-  try {
-    for await (const chunk of chunks) fs.writeFileSync(fd, chunk as Buffer);
-  } finally {
-    fs.closeSync(fd);
-  }
+  using file = openFile(path, "wx", 0o500);
+  for await (const chunk of chunks) fs.writeFileSync(file.fd, chunk as Buffer);
 }
 
 /** Writes the contents of a layer into a folder, and applies it. Returns its size. @param roomBytes - what the limit still allows */

@@ -1,25 +1,15 @@
 import { createHash } from "node:crypto";
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  openSync,
-  readFileSync,
-  readSync,
-  statSync,
-} from "node:fs";
+import { constants, fstatSync, readFileSync, readSync, statSync } from "node:fs";
+import { openFile } from "../cache/index.js";
 
 const HEAD_BYTES = 256;
 
 /** The beginning of a regular file; "" for anything else. */
 function headOf(path: string): string {
   try {
-    const [fd, head] = [openSync(path, constants.O_NONBLOCK), Buffer.alloc(HEAD_BYTES)];
-    try {
-      return fstatSync(fd).isFile() ? head.toString("latin1", 0, readSync(fd, head)) : "";
-    } finally {
-      closeSync(fd);
-    }
+    using file = openFile(path, constants.O_NONBLOCK);
+    const head = Buffer.alloc(HEAD_BYTES);
+    return fstatSync(file.fd).isFile() ? head.toString("latin1", 0, readSync(file.fd, head)) : "";
   } catch {
     return "";
   }

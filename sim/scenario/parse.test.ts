@@ -1,4 +1,11 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -417,41 +424,37 @@ test("JSON that no scenario resolves to is refused", () => {
 });
 
 test("files are loaded from disk, and nothing outside the folder through a link", () => {
-  const folder = mkdtempSync(join(tmpdir(), "orrery-scenario-"));
-  try {
-    const path = join(folder, "in", "small.yaml");
-    mkdirSync(join(folder, "in"));
-    writeFileSync(
-      path,
-      SMALL.replace("name: spare", "name: spare\n    cloud_config_file: spare.yaml"),
-    );
-    writeFileSync(join(folder, "in", "spare.yaml"), "#cloud-config\n");
-    expect(loadScenario(path).ok).toBe(true);
-    rmSync(join(folder, "in", "spare.yaml"));
-    writeFileSync(join(folder, "secret"), "#cloud-config\n");
-    symlinkSync(join(folder, "secret"), join(folder, "in", "spare.yaml"));
-    expect(loadScenario(path)).toMatchObject({
-      ok: false,
-      diagnostics: [{ code: "E_FILE_UNREADABLE", found: expect.stringContaining("link out of") }],
-    });
-    expect(loadScenario(join(folder, "none.yaml"))).toMatchObject({
-      ok: false,
-      diagnostics: [{ code: "E_FILE_UNREADABLE", found: "the file does not exist" }],
-    });
-    expect(loadScenario(folder)).toMatchObject({ ok: false });
-    writeFileSync(path, new Uint8Array(3 * 1024 * 1024));
-    expect(loadScenario(path)).toMatchObject({
-      ok: false,
-      diagnostics: [{ code: "E_FILE_TOO_LARGE" }],
-    });
-    writeFileSync(path, Uint8Array.of(0x6f, 0x0a, 0x6f, 0x00, 0x28));
-    expect(loadScenario(path)).toMatchObject({
-      ok: false,
-      diagnostics: [{ code: "E_FILE_NOT_TEXT", position: { line: 2, column: 2 } }],
-    });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-scenario-"));
+  const path = join(folder.path, "in", "small.yaml");
+  mkdirSync(join(folder.path, "in"));
+  writeFileSync(
+    path,
+    SMALL.replace("name: spare", "name: spare\n    cloud_config_file: spare.yaml"),
+  );
+  writeFileSync(join(folder.path, "in", "spare.yaml"), "#cloud-config\n");
+  expect(loadScenario(path).ok).toBe(true);
+  rmSync(join(folder.path, "in", "spare.yaml"));
+  writeFileSync(join(folder.path, "secret"), "#cloud-config\n");
+  symlinkSync(join(folder.path, "secret"), join(folder.path, "in", "spare.yaml"));
+  expect(loadScenario(path)).toMatchObject({
+    ok: false,
+    diagnostics: [{ code: "E_FILE_UNREADABLE", found: expect.stringContaining("link out of") }],
+  });
+  expect(loadScenario(join(folder.path, "none.yaml"))).toMatchObject({
+    ok: false,
+    diagnostics: [{ code: "E_FILE_UNREADABLE", found: "the file does not exist" }],
+  });
+  expect(loadScenario(folder.path)).toMatchObject({ ok: false });
+  writeFileSync(path, new Uint8Array(3 * 1024 * 1024));
+  expect(loadScenario(path)).toMatchObject({
+    ok: false,
+    diagnostics: [{ code: "E_FILE_TOO_LARGE" }],
+  });
+  writeFileSync(path, Uint8Array.of(0x6f, 0x0a, 0x6f, 0x00, 0x28));
+  expect(loadScenario(path)).toMatchObject({
+    ok: false,
+    diagnostics: [{ code: "E_FILE_NOT_TEXT", position: { line: 2, column: 2 } }],
+  });
 });
 
 test("a scenario that is nested too deeply gets a message with its line", () => {

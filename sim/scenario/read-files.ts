@@ -1,9 +1,7 @@
 import {
-  closeSync,
   constants,
   fstatSync,
   lstatSync,
-  openSync,
   readdirSync,
   readFileSync,
   readlinkSync,
@@ -13,6 +11,7 @@ import {
 import { dirname, join, normalize, sep } from "node:path";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import type { TreeEntry } from "../../core/models/butane/index.js";
+import { openFile } from "../cache/index.js";
 import { imageIdOf } from "../images/index.js";
 import { digestOf, isBinary } from "./executables.js";
 import { errorIn } from "./file-error.js";
@@ -156,24 +155,21 @@ export function listIn(root: string, relative: string): TreeEntry[] | string {
 
 /** Reads up to one byte more than the limit, so that the decoder can tell that a file is too large. */
 function readBounded(path: string, bytesMax = FILE_BYTES_MAX): ReturnType<ReadFile> {
-  let descriptor: number | null = null;
   try {
     // Without O_NONBLOCK, opening a pipe waits for a writer.
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-    const status = fstatSync(descriptor);
+    using file = openFile(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const status = fstatSync(file.fd);
     if (!status.isFile()) return { ok: false, reason: "it is not a regular file" };
     const bytes = new Uint8Array(Math.min(status.size, bytesMax) + 1);
     let length = 0;
     while (length < bytes.length) {
-      const count = readSync(descriptor, bytes, length, bytes.length - length, null);
+      const count = readSync(file.fd, bytes, length, bytes.length - length, null);
       if (count === 0) break;
       length += count;
     }
     return { ok: true, bytes: bytes.subarray(0, length) };
   } catch (error) {
     return { ok: false, reason: reasonOf(error) };
-  } finally {
-    if (descriptor !== null) closeSync(descriptor);
   }
 }
 

@@ -15,6 +15,7 @@ import {
 import { basename, dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { deflateSync, inflateSync } from "node:zlib";
+import { openFile } from "../../../sim/cache/index.js";
 import { DIGEST_BYTES, digestOf } from "./digest.js";
 
 /** The first and the last bytes of a file. Before the last come the place of its contents and the checksum of it all. */
@@ -111,16 +112,12 @@ export function removeIndex(path: string): void {
 function isIndex(path: string): boolean {
   const status = lstatSync(path, { throwIfNoEntry: false });
   if (status === undefined || !status.isFile()) return status === undefined;
-  const descriptor = openSync(path, "r");
-  try {
-    return [0, Math.max(0, status.size - MARK.length)].some((offset) => {
-      const bytes = Buffer.alloc(MARK.length - 1);
-      readSync(descriptor, bytes, 0, bytes.length, offset);
-      return status.size === 0 || bytes.equals(MARK.subarray(0, -1));
-    });
-  } finally {
-    closeSync(descriptor);
-  }
+  using file = openFile(path);
+  return [0, Math.max(0, status.size - MARK.length)].some((offset) => {
+    const bytes = Buffer.alloc(MARK.length - 1);
+    readSync(file.fd, bytes, 0, bytes.length, offset);
+    return status.size === 0 || bytes.equals(MARK.subarray(0, -1));
+  });
 }
 
 /** Removes the unfinished files of writers that were killed. */

@@ -1,5 +1,6 @@
-import { closeSync, openSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import type { LogRecord } from "../../../core/kernel/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 import { BlockReader, type LogBlock } from "./block-reader.js";
 import { type Program, thisProgram } from "./build.js";
 import { digestOf } from "./digest.js";
@@ -187,10 +188,6 @@ function stampOf(log: string): string {
 }
 
 function digestOfLog(log: string, { offset }: FilePlace): string {
-  const descriptor = openSync(log, "r");
-  try {
-    return digestOf(descriptor, offset).toString("hex");
-  } finally {
-    closeSync(descriptor);
-  }
+  using file = openFile(log);
+  return digestOf(file.fd, offset).toString("hex");
 }

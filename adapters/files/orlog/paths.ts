@@ -1,6 +1,7 @@
-import { closeSync, openSync, readlinkSync, readSync, realpathSync } from "node:fs";
+import { readlinkSync, readSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { textOfBytes } from "../../../core/text/words/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 
 /** As many as Linux follows. */
 const LINKS_MAX = 40;
@@ -25,13 +26,9 @@ export function followLinks(path: string): string {
 /** The first 64 KiB of a file; "" if it can't be read. */
 export function startOfFile(path: string): string {
   try {
-    const file = openSync(path, "r");
-    try {
-      const bytes = Buffer.alloc(65_536);
-      return textOfBytes(bytes.subarray(0, readSync(file, bytes, 0, bytes.length, 0)));
-    } finally {
-      closeSync(file);
-    }
+    using file = openFile(path);
+    const bytes = Buffer.alloc(65_536);
+    return textOfBytes(bytes.subarray(0, readSync(file.fd, bytes, 0, bytes.length, 0)));
   } catch {
     return "";
   }

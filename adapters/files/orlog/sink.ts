@@ -16,6 +16,7 @@ import {
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { isTornLine } from "../../../core/kernel/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 import { lockFile } from "./lock.js";
 import { followLinks } from "./paths.js";
 
@@ -101,7 +102,7 @@ function openExclusively(
   isPrivate: boolean,
 ): OpenFile {
   for (;;) {
-    const descriptor = openFile(path, ifExists, isPrivate ? 0o600 : 0o644);
+    const descriptor = openLog(path, ifExists, isPrivate ? 0o600 : 0o644);
     let unlock = (): void => {};
     const close = (): void => {
       unlock();
@@ -126,7 +127,7 @@ function openExclusively(
   }
 }
 
-function openFile(path: string, ifExists: IfExists, mode: number): number {
+function openLog(path: string, ifExists: IfExists, mode: number): number {
   if (ifExists === "append") return openSync(path, "r+");
   const status = statSync(path, { throwIfNoEntry: false });
   if (ifExists === "refuse" && status?.isBlockDevice() === true) throw fileExists();
@@ -170,12 +171,8 @@ function isUnstarted(descriptor: number): boolean {
 /** Makes the names in a folder survive a power loss. */
 export function syncFolder(path: string): void {
   try {
-    const descriptor = openSync(path, "r");
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    using file = openFile(path);
+    fsyncSync(file.fd);
   } catch {
     // Some systems cannot sync a folder. They keep the name in another way, or not at all.
   }

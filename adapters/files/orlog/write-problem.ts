@@ -1,20 +1,18 @@
-import { closeSync, openSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import type { Diagnostic } from "../../../core/kernel/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 import { LOCKED, lockFile } from "./lock.js";
 
 /** The diagnostic for a log that is being written, by this process or another; null for anything else. */
 export function checkNoWriter(path: string): Diagnostic | null {
-  let descriptor: number | null = null;
   try {
     if (!statSync(path).isFile()) return null;
-    descriptor = openSync(path, "r");
-    lockFile(path, descriptor)();
+    using file = openFile(path);
+    lockFile(path, file.fd)();
     return null;
   } catch (error) {
     const isLocked = error instanceof Error && "code" in error && error.code === LOCKED;
     return isLocked ? writeProblem(path, error) : null;
-  } finally {
-    if (descriptor !== null) closeSync(descriptor);
   }
 }
 

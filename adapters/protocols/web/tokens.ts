@@ -1,11 +1,9 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import {
-  closeSync,
   fsyncSync,
   lchownSync,
   linkSync,
   mkdirSync,
-  openSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -15,6 +13,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Identity } from "../../../core/dashboard/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 
 /** Says whose a token is. */
 export interface Tokens {
@@ -182,10 +181,6 @@ function hasCode(error: unknown, code: string): boolean {
 function sync(path: string): void {
   // Windows cannot open a folder.
   if (process.platform === "win32") return;
-  const descriptor = openSync(path, "r");
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
+  using file = openFile(path);
+  fsyncSync(file.fd);
 }

@@ -1,10 +1,11 @@
 /** The key `s` of a replay, which runs `orrery shell` on the same terminal. */
 
 import { spawnSync } from "node:child_process";
-import { closeSync, openSync, readSync } from "node:fs";
+import { readSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type LogHeader, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, formatTime, printable } from "../../../core/view/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { EXIT, meansVerdict } from "../../terminal/exit.js";
 import { consentWords } from "../shell/stored-run.js";
@@ -53,10 +54,7 @@ function askConsent(words: readonly string[]): readonly string[] | null {
 /** Reads the terminal directly, because the screen needs `process.stdin` again as it has left it. */
 function ask(question: string): string {
   process.stderr.write(question);
-  const [terminal, line] = [openSync("/dev/tty", "r"), Buffer.alloc(4096)];
-  try {
-    return line.toString("utf8", 0, readSync(terminal, line)).trim();
-  } finally {
-    closeSync(terminal);
-  }
+  using terminal = openFile("/dev/tty");
+  const line = Buffer.alloc(4096);
+  return line.toString("utf8", 0, readSync(terminal.fd, line)).trim();
 }

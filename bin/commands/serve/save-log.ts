@@ -1,10 +1,11 @@
-import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { LogWriter } from "../../../adapters/files/orlog/index.js";
 import type { ControlAnswer } from "../../../adapters/serve/cluster/index.js";
 import { sendControl } from "../../../adapters/serve/cluster/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
+import { openFile } from "../../../sim/cache/index.js";
 import { isStream, writeOutputs } from "../../output/index.js";
 
 /** The server's side of `orrery ctl log FILE`. */
@@ -31,29 +32,21 @@ export async function requestLog(socket: string, words: readonly string[]): Prom
   if (to === undefined) return sendControl(socket, ["log", ...options]);
   // The server may run in another folder.
   if (!isStream(to)) return sendControl(socket, ["log", resolve(to), ...options]);
-  const folder = mkdtempSync(join(tmpdir(), "orrery-log-"));
-  try {
-    const copy = join(folder, "copy.orlog");
-    const answer = await sendControl(socket, ["log", copy, ...options]);
-    const copied = answer.ok ? copyLog(copy, to, false) : answer;
-    return copied.ok ? { ok: true, text: "" } : copied;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "orrery-log-"));
+  const copy = join(folder.path, "copy.orlog");
+  const answer = await sendControl(socket, ["log", copy, ...options]);
+  const copied = answer.ok ? copyLog(copy, to, false) : answer;
+  return copied.ok ? { ok: true, text: "" } : copied;
 }
 
 function copyLog(from: string, to: string, overwrite: boolean): ControlAnswer {
   const content = (write: (bytes: Uint8Array) => void): null => {
-    const source = openSync(from, "r");
-    try {
-      const chunk = Buffer.allocUnsafe(1 << 20);
-      for (let n = readSync(source, chunk); n > 0; n = readSync(source, chunk)) {
-        write(chunk.subarray(0, n));
-      }
-      return null;
-    } finally {
-      closeSync(source);
+    using source = openFile(from);
+    const chunk = Buffer.allocUnsafe(1 << 20);
+    for (let n = readSync(source.fd, chunk); n > 0; n = readSync(source.fd, chunk)) {
+      write(chunk.subarray(0, n));
     }
+    return null;
   };
   const problem = writeOutputs(
     [{ path: to, kind: "copy of a log", content, isPrivate: true }],

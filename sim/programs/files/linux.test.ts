@@ -117,22 +117,18 @@ test.runIf(process.platform === "linux")(
   async () => {
     const sequence = fc.array(anyCall, { minLength: 1, maxLength: 40, size: "max" });
     const agree = fc.property(fc.array(opening, { maxLength: 5 }), sequence, (first, rest) => {
-      const folder = fs.mkdtempSync(`${tmpdir()}/orrery-linux-`);
-      try {
-        fs.mkdirSync(`${folder}/d/e`, { recursive: true });
-        for (const file of ["f", "d/f"]) fs.writeFileSync(`${folder}/${file}`, `real ${file}`);
-        fs.symlinkSync("d", `${folder}/l`);
-        const owner = newProcess();
-        const simulated: Perform = (name, ...given) => performNow(owner, name, given);
-        const calls = [...first, ...rest];
-        const seen = results(simulated, folder, calls);
-        Object.assign(owner.run, { at: 60e6 });
-        expect(Disks.of(owner).shutDown(CERTAIN_PPM)).toEqual([]);
-        expect(contents(simulated, folder)).toEqual(seen.at(-1));
-        expect(seen).toEqual(results(real, folder, calls));
-      } finally {
-        fs.rmSync(folder, { recursive: true });
-      }
+      using folder = fs.mkdtempDisposableSync(`${tmpdir()}/orrery-linux-`);
+      fs.mkdirSync(`${folder.path}/d/e`, { recursive: true });
+      for (const file of ["f", "d/f"]) fs.writeFileSync(`${folder.path}/${file}`, `real ${file}`);
+      fs.symlinkSync("d", `${folder.path}/l`);
+      const owner = newProcess();
+      const simulated: Perform = (name, ...given) => performNow(owner, name, given);
+      const calls = [...first, ...rest];
+      const seen = results(simulated, folder.path, calls);
+      Object.assign(owner.run, { at: 60e6 });
+      expect(Disks.of(owner).shutDown(CERTAIN_PPM)).toEqual([]);
+      expect(contents(simulated, folder.path)).toEqual(seen.at(-1));
+      expect(seen).toEqual(results(real, folder.path, calls));
     });
     await fc.assert(agree, { numRuns: runs(300) });
   },

@@ -1,6 +1,7 @@
-import { closeSync, openSync, readdirSync, readSync, type Stats, statSync } from "node:fs";
+import { readdirSync, readSync, type Stats, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import type { Micros } from "../../../../core/kernel/index.js";
+import { openFile } from "../../../../sim/cache/index.js";
 
 /** The names of a file. */
 export interface Name {
@@ -70,16 +71,12 @@ export function* sourcesAt(paths: readonly string[]): Generator<Source> {
 
 /** Takes less time than a stream, which wakes another thread for each block. */
 async function* bytesOf(path: string): AsyncGenerator<Buffer> {
-  const file = openSync(path, "r");
-  try {
-    for (;;) {
-      const block = Buffer.allocUnsafe(65_536);
-      const length = readSync(file, block);
-      if (length === 0) return;
-      yield block.subarray(0, length);
-    }
-  } finally {
-    closeSync(file);
+  using file = openFile(path);
+  for (;;) {
+    const block = Buffer.allocUnsafe(65_536);
+    const length = readSync(file.fd, block);
+    if (length === 0) return;
+    yield block.subarray(0, length);
   }
 }
 

@@ -124,7 +124,7 @@ function fieldAdded(
   choice: ColumnChoice,
 ): string | undefined {
   const known = findColumns(others, HOST_COLUMNS, choice);
-  return [...findColumns([...others, key], HOST_COLUMNS, choice).keys()].find(
-    (field) => !known.has(field),
-  );
+  return findColumns([...others, key], HOST_COLUMNS, choice)
+    .keys()
+    .find((field) => !known.has(field));
 }

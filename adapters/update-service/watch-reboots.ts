@@ -16,4 +16,4 @@ const isIdle = ({ rebootWatch, rebootGroups }: ServerState): boolean =>
   rebootWatch?.waits.size === 0 &&
   rebootWatch.alarms.size === 0 &&
   rebootWatch.series?.size === 0 &&
-  [...rebootGroups.values()].every(({ holders }) => holders.size === 0);
+  rebootGroups.values().every(({ holders }) => holders.size === 0);

@@ -118,7 +118,7 @@ export function samplePath(name: string): string | null {
 }
 
 export const isSample = (path: string): boolean =>
-  [...SAMPLES.keys()].some((name) => samplePath(name) === path);
+  SAMPLES.keys().some((name) => samplePath(name) === path);
 
 /** The files of this package that a path may mean, also if it is a path of another installation. It cannot lead out of their folders. */
 export function packagedCopies(path: string): string[] {

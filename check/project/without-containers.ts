@@ -117,7 +117,7 @@ function applicationFirst(services: readonly Service[], stores: readonly string[
       .split(/[^\w.-]+/);
     return (stores.some((name) => words.includes(name)) ? 2 : 0) + (keys.ports?.length ? 1 : 0);
   };
-  return [...services].sort((a, b) => score(b) - score(a));
+  return services.toSorted((a, b) => score(b) - score(a));
 }
 
 function entriesOfCompose(

@@ -335,8 +335,8 @@ export class Promises {
     const begun = own
       .filter((other) => other !== node && beganAt(other) !== null)
       .sort((left, right) => (beganAt(left) ?? 0) - (beganAt(right) ?? 0));
-    const waves = [...policy.waves]
-      .sort((left, right) => left.at - right.at)
+    const waves = policy.waves
+      .toSorted((left, right) => left.at - right.at)
       .map(({ at, share }) => ({ at, places: Math.ceil((share * own.length) / 1_000_000) }));
     if (waves.length === 0 && policy.soak !== undefined) {
       waves.push({ at: 0, places: 1 }, { at: 0, places: own.length });

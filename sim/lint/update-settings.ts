@@ -74,7 +74,7 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
     (part) =>
       variables.get(`LOCKSMITHD_REBOOT_WINDOW_${part}`) || variables.get(`REBOOT_WINDOW_${part}`),
   );
-  const first = [...variables.keys()].find((name) => name.includes("REBOOT_WINDOW_"));
+  const first = variables.keys().find((name) => name.includes("REBOOT_WINDOW_"));
   if (first !== undefined && start + length !== "" && !parseWindow(start, length).ok) {
     const found = `a reboot window with START=${JSON.stringify(start)} and LENGTH=${JSON.stringify(length)}`;
     // With `off`, locksmithd exits before it reads the window.

@@ -50,7 +50,7 @@ const OF_SCENARIO: readonly Row<Scenario>[] = [
 /** What keeps all hosts awake while it lasts. */
 const OF_RUN: readonly Row<SleepingRun>[] = [
   ({ activeFaults }) => {
-    const fault = [...activeFaults.values()].find(({ kind }) => !STEADY_FAULTS.has(kind));
+    const fault = activeFaults.values().find(({ kind }) => !STEADY_FAULTS.has(kind));
     return fault !== undefined && `a fault of the kind ${fault.kind} lasts`;
   },
   ({ isAiming }) => isAiming && "a fault waits for its moment",

@@ -577,7 +577,7 @@ function withoutRepeats(problems: readonly Diagnostic[], count: number): readonl
 }
 
 function inOrder(problems: readonly Diagnostic[]): Diagnostic[] {
-  return [...problems].sort(
+  return problems.toSorted(
     (left, right) =>
       left.position.line - right.position.line || left.position.column - right.position.column,
   );

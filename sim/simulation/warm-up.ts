@@ -150,7 +150,7 @@ export class WarmUp {
 
   #semaphore(holders: readonly string[]): Semaphore {
     const max = this.#world.scenario.safeguards.maxReboots;
-    return { semaphore: max - holders.length, max, holders: [...holders].sort() };
+    return { semaphore: max - holders.length, max, holders: holders.toSorted() };
   }
 
   /** fleet has no command that moves a unit, so this overwrites the engine's decision. */

@@ -96,7 +96,7 @@ function scaledPolicy(
   doneOutside: number,
 ): DriverPolicy {
   const counted = [...kept].filter((host) => seats.has(host));
-  const byTime = [...policy.waves].sort((left, right) => left.at - right.at);
+  const byTime = policy.waves.toSorted((left, right) => left.at - right.at);
   const waves = policy.waves.map((wave) => {
     const own = counted.filter((host) => wave.machines?.includes(host) ?? true);
     const seated = own.filter((host) => {

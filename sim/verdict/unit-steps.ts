@@ -38,7 +38,7 @@ export class UnitSteps {
 
   #unlike(): readonly string[] | undefined {
     const expected = this.#expected.steps.join();
-    return [...this.#hosts.values()].find((steps) => steps.join() !== expected);
+    return this.#hosts.values().find((steps) => steps.join() !== expected);
   }
 }
 

@@ -146,7 +146,7 @@ export class AgentServers {
 
 function offerOf(application: Application, track: string): Offer | null {
   const { channels, groups, packages } = application;
-  const group = [...groups.values()].find((each) => each.track === track);
+  const group = groups.values().find((each) => each.track === track);
   const channel = channels.get(group?.channelId ?? "");
   const newest = group && targetOf(application, group)?.version;
   if (group === undefined || channel === undefined || newest === undefined) return null;

@@ -239,7 +239,7 @@ export class Services {
   }
 
   #isHalted({ id, trials }: Group): boolean {
-    if (this.server === null) return [...trials.values()].some(({ halted }) => halted !== null);
+    if (this.server === null) return trials.values().some(({ halted }) => halted !== null);
     const { apps, rollouts } = this.server.state;
     return rollouts.get(apps.get(APP_ID)?.groups.get(id)?.rollout ?? 0)?.status === "halted";
   }

@@ -11,8 +11,8 @@ export function pack<S>(
   gap: number,
 ): { readonly item: Stretch<S>; readonly row: number }[] {
   const ends: number[] = [];
-  return [...items]
-    .sort((a, b) => a.x - b.x)
+  return items
+    .toSorted((a, b) => a.x - b.x)
     .map((item) => {
       const free = ends.findIndex((end) => end + gap <= item.x);
       const row = free < 0 ? ends.length : free;

@@ -189,7 +189,7 @@ function waitsText({ isRestart, waits }: RolloutForecast): string {
 
 function downText({ away, quorum }: RolloutForecast): string {
   const parts = [`${rangeText(away.most, String)} at once`];
-  const [worst] = [...away.zones].sort((a, b) => b.most.middle / b.hosts - a.most.middle / a.hosts);
+  const [worst] = away.zones.toSorted((a, b) => b.most.middle / b.hosts - a.most.middle / a.hosts);
   if (worst !== undefined && away.zones.length > 1 && worst.most.middle > 0) {
     const { hosts, most, zone } = worst;
     const share =

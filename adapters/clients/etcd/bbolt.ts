@@ -44,8 +44,8 @@ export function writeSnapshotFile(buckets: readonly BackendBucket[]): Uint8Array
 /** Encodes buckets as a bbolt database file, without a checksum: the form of `member/snap/db`. */
 export function writeDatabase(buckets: readonly BackendBucket[]): Uint8Array {
   const pages = new PageWriter();
-  const roots = [...buckets]
-    .sort((left, right) => (left.name < right.name ? -1 : 1))
+  const roots = buckets
+    .toSorted((left, right) => (left.name < right.name ? -1 : 1))
     .map(({ name, rows }): Element => {
       const tree = pages.tree(rows.map(rowElement));
       const header = Buffer.alloc(BUCKET_HEADER_BYTES);

@@ -187,8 +187,8 @@ export function settledFacts(
     const own = byPath.get(file) ?? host;
     return aliases.get(own) ?? own;
   };
-  return [...files]
-    .sort((a, b) => (starts.get(a) ?? 0) - (starts.get(b) ?? 0))
+  return files
+    .toSorted((a, b) => (starts.get(a) ?? 0) - (starts.get(b) ?? 0))
     .flatMap(({ file, began, ended }) => [...began, ...(byFile.get(file) ?? []), ...ended])
     .map(({ finding: { kind, data, host, at, entry }, guess, repeats }) => ({
       kind,

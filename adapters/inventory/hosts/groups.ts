@@ -107,7 +107,7 @@ export class Groups {
 
   /** Whether a line is `NAME ADDRESS`, so that the file is not Ansible's. */
   get hasOwnSyntax(): boolean {
-    return [...this.#hosts.values()].some(({ vars }) => "orrery_target" in vars);
+    return this.#hosts.values().some(({ vars }) => "orrery_target" in vars);
   }
 
   /** Takes over the variables that Ansible gives each host. @returns the difference, if Ansible has other hosts */
@@ -115,8 +115,7 @@ export class Groups {
     const own = [...this.#hosts.values()].map(({ listedAs }) => listedAs);
     const known = new Set(own);
     const other =
-      own.find((name) => !listing.has(name)) ??
-      [...listing.keys()].find((name) => !known.has(name));
+      own.find((name) => !listing.has(name)) ?? listing.keys().find((name) => !known.has(name));
     if (other !== undefined) return `ansible-inventory reads the host ${quoted(other)} differently`;
     // Ansible keeps only one of `h:2201` and `h:2202`.
     if (known.size < own.length) return "ansible-inventory reads two hosts as one";

@@ -75,9 +75,9 @@ function simulatedHost(simulation: Simulation, host: HostState): SimulatedHost {
 function buttonsOf({ activeFaults, hosts }: Simulation, host: HostState): Button[] {
   const { name, index } = host.config;
   const has = (kind: string): boolean =>
-    [...activeFaults.values()].some(
-      (fault) => fault.kind === kind && "host" in fault && fault.host === index,
-    );
+    activeFaults
+      .values()
+      .some((fault) => fault.kind === kind && "host" in fault && fault.host === index);
   if (has("crash")) return [button("Power on", "start", name)];
   if (has("pause")) return [button("Unfreeze", "resume", name)];
   const isUp = host.power === "up";

@@ -55,7 +55,7 @@ export function readSetPolicy({ update }: Scenario, words: readonly string[]): A
     }
     given.set(key, value);
   }
-  if ([...given.keys()].every((key) => key === "group")) {
+  if (given.keys().every((key) => key === "group")) {
     throw new Refusal(`missing change, such as enabled=false. Keys: ${KEYS.join(", ")}.`);
   }
   const read = <Value>(key: string, reader: (text: string) => Value | null, expected: string) => {

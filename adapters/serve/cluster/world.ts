@@ -401,7 +401,7 @@ export class ServedWorld {
   /** Reports a fleetd that has started or stopped, and closes the connections to one that stopped. */
   #reportFleet(host: HostState): void {
     const node = host.config.index;
-    const daemon = [...host.daemons.values()].find(({ name }) => name === "fleetd");
+    const daemon = host.daemons.values().find(({ name }) => name === "fleetd");
     const process = isFleetRunning(host) ? `${host.boots}:${daemon?.pid ?? 0}` : "";
     const before = this.#fleets[node] ?? "";
     if (process === before) return;

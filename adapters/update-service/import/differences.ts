@@ -67,9 +67,9 @@ export function unusedDefaults(scope: AppScope, theirs: ReadonlySet<string>): Re
       remove({ kind: "delete-group", appId, groupId }, `group ${name}`);
     } else if (first.kind === "put-channel" && !theirs.has(first.channel.id)) {
       const { id: channelId, name } = first.channel;
-      const isFollowed = [...groups.values()].some(
-        (group) => group.channelId === channelId && !theirs.has(group.id),
-      );
+      const isFollowed = groups
+        .values()
+        .some((group) => group.channelId === channelId && !theirs.has(group.id));
       if (
         isDeepStrictEqual(records.channels.get(channelId)?.spec, first.channel) &&
         isIdle(channelId) &&
@@ -91,13 +91,15 @@ export function unusedTwin(
     packageId,
     ...floors,
   ]);
-  return [...records.releases.values()].find(
-    ({ spec }) =>
-      spec.version === version &&
-      spec.arch === arch &&
-      spec.foundOn !== undefined &&
-      !offered.includes(spec.id),
-  )?.spec.id;
+  return records.releases
+    .values()
+    .find(
+      ({ spec }) =>
+        spec.version === version &&
+        spec.arch === arch &&
+        spec.foundOn !== undefined &&
+        !offered.includes(spec.id),
+    )?.spec.id;
 }
 
 const NAMED_MAX = 20;

@@ -174,9 +174,9 @@ function wasRolledOut(
   wanted: string,
 ): boolean {
   const groups = service.applications.get(appId)?.groups;
-  return [...rollouts.values()].some(
-    ({ groupId, version }) => version === wanted && groups?.get(groupId)?.channelId === id,
-  );
+  return rollouts
+    .values()
+    .some(({ groupId, version }) => version === wanted && groups?.get(groupId)?.channelId === id);
 }
 
 const inHex = (sha256: string): string => digestIn("hex", "sha256", sha256) ?? sha256;

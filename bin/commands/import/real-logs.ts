@@ -214,8 +214,8 @@ async function checked(
 /** Those that hold logs come first, because the user can do something about them. */
 function printSkipped(skipped: readonly Skipped[]): void {
   const isPlain = ({ reason }: Skipped): number => Number(/^it is (?:not |empty)/.test(reason));
-  for (const { file, reason } of [...skipped]
-    .sort((a, b) => isPlain(a) - isPlain(b))
+  for (const { file, reason } of skipped
+    .toSorted((a, b) => isPlain(a) - isPlain(b))
     .slice(0, NAMED_MAX)) {
     console.error(printable(`skipped ${file}: ${reason}`));
   }

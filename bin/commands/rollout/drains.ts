@@ -16,7 +16,7 @@ export async function forecastDrains(
     if (error !== "")
       refuse("E_CONNECT", "--context", JSON.stringify(error), `the node of ${host}`, advice);
   }
-  if ([...nodes.values()].every(({ node }) => node === null)) {
+  if (nodes.values().every(({ node }) => node === null)) {
     refuse("E_FLAG", "--context", "a cluster without any of the hosts", "their cluster", advice);
   }
   return nodes;

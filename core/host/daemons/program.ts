@@ -23,7 +23,7 @@ export function programNames(paths: readonly string[]): string[] {
 /** Returns the row of the table of daemons for users' programs, given the paths of their files. */
 export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
   const names = programNames(paths);
-  const longestFirst = [...names].sort((a, b) => b.length - a.length);
+  const longestFirst = names.toSorted((a, b) => b.length - a.length);
   const nameOf = (word: string): string | undefined =>
     longestFirst.find((name) => `/${word}`.endsWith(`/${name}`)) ??
     names.find((name) => baseName(name) === baseName(word));

@@ -288,7 +288,7 @@ class StrongDecoder {
       if (target.kind === "scalar") {
         throw new YamlError("map merge requires map or sequence of maps as the value");
       }
-      for (const item of [...target.items].reverse()) this.#merge(item, schema, fields);
+      for (const item of target.items.toReversed()) this.#merge(item, schema, fields);
     });
   }
 }

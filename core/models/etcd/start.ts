@@ -123,7 +123,7 @@ function newIdentity(config: ResolvedEtcdConfig): DiskIdentity | null {
 function initialMembers(config: ResolvedEtcdConfig): Member[] {
   const members = config.initialCluster.map(({ name, peerUrls }): Member => {
     const id = memberIdOf(peerUrls, config.clusterToken, null);
-    return { id, name, peerUrls: [...peerUrls].sort(), clientUrls: [], learner: false };
+    return { id, name, peerUrls: peerUrls.toSorted(), clientUrls: [], learner: false };
   });
   return members.sort((left, right) => (left.id < right.id ? -1 : 1));
 }

@@ -109,6 +109,6 @@ function assertEquivalent(given: ConfState, made: ConfState): void {
 
 function sameIds(left: readonly number[], right: readonly number[]): boolean {
   if (left.length !== right.length) return false;
-  const sorted = [...left].sort((a, b) => a - b);
+  const sorted = left.toSorted((a, b) => a - b);
   return right.every((id, i) => id === sorted[i]);
 }

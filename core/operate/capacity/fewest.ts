@@ -60,7 +60,7 @@ function packAnew(
   share: (kind: Kind) => number,
 ): number | null {
   const shares = new Map(pods.map((kind) => [kind, share(kind)]));
-  const sorted = [...pods].sort((a, b) => (shares.get(b) ?? 0) - (shares.get(a) ?? 0));
+  const sorted = pods.toSorted((a, b) => (shares.get(b) ?? 0) - (shares.get(a) ?? 0));
   const hosts = new Set<number>();
   for (const kind of sorted) hosts.add(placer.place(kind));
   return hosts.has(-1) ? null : hosts.size;

@@ -63,7 +63,10 @@ export class DiskTap {
     const isDurable =
       stays ||
       (synced.length > 0 &&
-        [...this.overlay.durableTree().values()].some((node) => synced.includes(node)));
+        this.overlay
+          .durableTree()
+          .values()
+          .some((node) => synced.includes(node)));
     this.tap.add({
       kind: "file",
       host: this.host,

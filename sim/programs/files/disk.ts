@@ -454,9 +454,9 @@ export class Disk {
   }
 
   #hasFault(kind: Fault["kind"]): boolean {
-    return [...this.#run.simulation.activeFaults.values()].some(
-      (fault) => fault.kind === kind && "host" in fault && fault.host === this.#node,
-    );
+    return this.#run.simulation.activeFaults
+      .values()
+      .some((fault) => fault.kind === kind && "host" in fault && fault.host === this.#node);
   }
 
   #change(call: string): LastChange {

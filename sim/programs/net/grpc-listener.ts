@@ -67,7 +67,7 @@ async function resolvePort(
 
 /** The real one also warns that it is deprecated, but only once in a thread, so two runs of a seed would differ. */
 function start(this: GrpcServer): void {
-  if (![...this.http2Servers.keys()].some(({ listening }) => listening)) {
+  if (!this.http2Servers.keys().some(({ listening }) => listening)) {
     throw new Error("server must be bound in order to start");
   }
   if (this.started) throw new Error("server is already started");

@@ -46,12 +46,14 @@ export function explainUnready(
     lines.set(each.workload, { of: each, text: `${each.name} has no node: ${why}` });
   }
   const awaitedBy = ({ worker, workload }: Unready): WorkloadSpec | undefined =>
-    [...lines.keys()].find(
-      (other) =>
-        other !== workload &&
-        worker !== undefined &&
-        causes.awaitedBy(worker.sandbox).some((service) => selectsPod(service, other)),
-    );
+    lines
+      .keys()
+      .find(
+        (other) =>
+          other !== workload &&
+          worker !== undefined &&
+          causes.awaitedBy(worker.sandbox).some((service) => selectsPod(service, other)),
+      );
   const [first, later] = [[] as string[], [] as string[]];
   for (const { of, text } of lines.values()) {
     const awaited = awaitedBy(of);

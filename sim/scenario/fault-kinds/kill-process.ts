@@ -42,7 +42,7 @@ export function find(
 
 /** Whether a host has a process of the unit or glob that a fault names. */
 export function hasProcess(fault: { readonly unit: string }, { systemd }: HostState): boolean {
-  return [...systemd.processes.values()].some(({ unit }) => nameMatches(fault.unit, unit));
+  return systemd.processes.values().some(({ unit }) => nameMatches(fault.unit, unit));
 }
 
 /** SIGKILL to the processes of a unit. They cannot start until the fault ends; then systemd restarts them. */

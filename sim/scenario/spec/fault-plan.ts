@@ -38,5 +38,5 @@ export const NO_FAULTS: FaultPlan = { faults: [] };
 
 /** Returns a plan with these faults, sorted. */
 export function faultPlan(faults: readonly Fault[]): FaultPlan {
-  return { faults: [...faults].sort((left, right) => left.at - right.at || left.id - right.id) };
+  return { faults: faults.toSorted((left, right) => left.at - right.at || left.id - right.id) };
 }

@@ -38,7 +38,7 @@ function joined(bars: readonly Bar[], shortest: number): Bar[] {
 /** Distributes bars that overlap to rows, in the order in which they begin. The last row takes all that don't fit. */
 export function packed(bars: readonly Bar[], rowsMax: number): Bar[][] {
   const rows: Bar[][] = [];
-  for (const bar of [...bars].sort((a, b) => a[0] - b[0])) {
+  for (const bar of bars.toSorted((a, b) => a[0] - b[0])) {
     const free = rows.find((row) => (row.at(-1)?.[1] ?? 0) <= bar[0]);
     if (free !== undefined) free.push(bar);
     else if (rows.length < rowsMax) rows.push([bar]);

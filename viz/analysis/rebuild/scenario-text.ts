@@ -57,7 +57,7 @@ function gated({ disturbances, electionTimeout }: Incident): Disturbance[] {
   const all = disturbances.filter(({ kind }) => kind !== "stop");
   for (const stop of disturbances.filter(({ kind }) => kind === "stop")) {
     let { from } = stop;
-    for (const other of [...all].sort((a, b) => a.from - b.from)) {
+    for (const other of all.toSorted((a, b) => a.from - b.from)) {
       const healthy = (other.to ?? Number.POSITIVE_INFINITY) + 2 * electionTimeout;
       if (other.from <= from && from < healthy) from = healthy;
     }

@@ -70,7 +70,7 @@ export function zoneBars({ away }: RolloutForecast): Html {
   if (away.zones.length === 0) {
     return tag("p", { class: "faint" }, "The inventory names no zones.");
   }
-  const zones = [...away.zones].sort(
+  const zones = away.zones.toSorted(
     (a, b) => b.most.high - a.most.high || b.most.middle - a.most.middle,
   );
   const most = Math.max(1, away.most.high);

@@ -58,7 +58,7 @@ function overlap(wanted: Interval, other: Interval): boolean {
 
 /** Whether intervals cover another one without a gap. */
 function isCovered(wanted: Interval, overlapping: readonly Interval[]): boolean {
-  const sorted = [...overlapping].sort((left, right) => compareBounds(left.begin, right.begin));
+  const sorted = overlapping.toSorted((left, right) => compareBounds(left.begin, right.begin));
   const [first] = sorted;
   if (first === undefined || compareBounds(first.begin, wanted.begin) > 0) return false;
   let { end } = first;

@@ -164,7 +164,7 @@ function allocate(size: BackendSize, space: Space, pages: number): Run {
 
 function merged(runs: readonly Run[]): Run[] {
   const result: Run[] = [];
-  for (const run of [...runs].sort((left, right) => left.start - right.start)) {
+  for (const run of runs.toSorted((left, right) => left.start - right.start)) {
     const last = result.at(-1);
     if (last === undefined || last.start + last.pages !== run.start) result.push(run);
     else result[result.length - 1] = { start: last.start, pages: last.pages + run.pages };

@@ -56,13 +56,13 @@ export function memberIdOf(
   token: string,
   unixSeconds: number | null,
 ): string {
-  const text = [...peerUrls].sort().join("") + token + (unixSeconds === null ? "" : unixSeconds);
+  const text = peerUrls.toSorted().join("") + token + (unixSeconds === null ? "" : unixSeconds);
   return interned(sha1Hex(utf8Bytes(text)).slice(0, 16));
 }
 
 /** A cluster's id: the first 8 bytes of SHA-1 over the ids of its initial members, ascending. */
 export function clusterIdOf(memberIds: readonly string[]): string {
-  const bytes = [...memberIds].sort().map(hexBytes).join("");
+  const bytes = memberIds.toSorted().map(hexBytes).join("");
   return interned(sha1Hex(bytes).slice(0, 16));
 }
 

@@ -337,7 +337,7 @@ export class EngineIndex implements Placement {
     const ranks = this.#openPass?.globalOrder ?? null;
     if (ranks === null || globals.length < 2) return [...jobs, ...globals];
     const rank = (unit: number): number => ranks.get(unit) ?? 0;
-    return [...jobs, ...[...globals].sort((left, right) => rank(left) - rank(right))];
+    return [...jobs, ...globals.toSorted((left, right) => rank(left) - rank(right))];
   }
 
   anyRepels(machine: number): boolean {

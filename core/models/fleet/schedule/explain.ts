@@ -92,8 +92,8 @@ export function explainUnit(picture: FleetPicture, name: string): UnitExplanatio
     return { unit: name, global: false, desired, machine, reasons, machines: [] };
   }
   const { global } = unit.requirements;
-  const machines = [...picture.machines]
-    .sort((left, right) => (left.id < right.id ? -1 : 1))
+  const machines = picture.machines
+    .toSorted((left, right) => (left.id < right.id ? -1 : 1))
     .map((machine) => explainMachine(units, unit, machine));
   const reports = pictured?.reports ?? [];
   const at = global ? "" : (unit.machine ?? "");
@@ -205,7 +205,7 @@ function placeReasons(
       return reasons;
     }
     const able = machines.filter(({ verdict }) => verdict !== "unable");
-    const [first] = [...able].sort((left, right) => left.units - right.units);
+    const [first] = able.toSorted((left, right) => left.units - right.units);
     engineReasons();
     reasons.push(
       first === undefined

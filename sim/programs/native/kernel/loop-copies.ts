@@ -17,7 +17,7 @@ const COMPARED_BYTES_MIN = 5;
 export function copiesOfLoop(code: Buffer, starts: readonly number[], pauseAt: number): number[] {
   const { trap, operationBytes } = CPU.code;
   const pause = code.subarray(pauseAt, pauseAt + trap.code.length);
-  const sorted = [...starts].sort((a, b) => a - b);
+  const sorted = starts.toSorted((a, b) => a - b);
   const compared = sorted
     .filter((start) => start !== pauseAt)
     .flatMap((start) => {

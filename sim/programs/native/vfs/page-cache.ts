@@ -91,7 +91,7 @@ export class PageCache {
   fileOf(line: Kernel, { name, permissions }: Area): OpenFile | undefined {
     if (!permissions.endsWith("s")) return undefined;
     const { files } = this.#mappedBy(line);
-    return [...files.values()].find(({ copy }) => copy.name === name)?.writer?.file;
+    return files.values().find(({ copy }) => copy.name === name)?.writer?.file;
   }
 
   shareReal(line: Kernel, node: FileNode): void {
@@ -99,7 +99,7 @@ export class PageCache {
   }
 
   isSharedReal(node: FileNode): boolean {
-    return [...this.#byLine.values()].some(({ sharedReal }) => sharedReal.has(node));
+    return this.#byLine.values().some(({ sharedReal }) => sharedReal.has(node));
   }
 
   /** Finds the stores to the mappings of a line whose end the disk has already seen. */
@@ -167,8 +167,7 @@ export class PageCache {
 
   #dropIfUnused(data: FileData): void {
     const cached = this.#files.get(data);
-    if (cached === undefined || [...this.#byLine.values()].some(({ files }) => files.has(data)))
-      return;
+    if (cached === undefined || this.#byLine.values().some(({ files }) => files.has(data))) return;
     data.watchers.delete(cached.follow);
     cached.copy.close();
     this.#files.delete(data);

@@ -70,7 +70,7 @@ function frozenQuorums(timeline: Timeline): ClusterOutages[] {
         alive.some((host) => reachedBy(timeline, host, alive, from).length >= needed)
       )
         return [];
-      members = [...voters].sort(compareNames);
+      members = voters.toSorted(compareNames);
       return [{ from, to: times[i + 1] ?? null }];
     });
     const spans = merged(lost).filter(
@@ -180,7 +180,7 @@ function outages(timeline: Timeline, kind: "cluster.quorum" | "cluster.leader"):
   for (const { fields, at } of availability(timeline, kind)) {
     const id = fields.cluster;
     const cluster = clusters.getOrInsert(id, { members: [], spans: [] });
-    cluster.members = [...fields.members].sort(compareNames);
+    cluster.members = fields.members.toSorted(compareNames);
     const last = cluster.spans.at(-1);
     if (fields.is === "lost") {
       cluster.spans.push({ from: fields.since ?? at, to: null });
@@ -214,7 +214,7 @@ function replacedAt(timeline: Timeline, cluster: string): Micros | null {
 /** The same times without overlaps, in order. */
 export function merged(spans: readonly Span[]): Span[] {
   const result: Span[] = [];
-  for (const { from, to } of [...spans].sort((a, b) => a.from - b.from)) {
+  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
     const last = result.at(-1);
     if (last === undefined || (last.to !== null && last.to < from)) result.push({ from, to });
     else if (last.to !== null) last.to = to === null ? null : Math.max(last.to, to);

@@ -48,8 +48,8 @@ export function claimOf({ data }: LoggedFact): string {
 /** Joins clauses in the order of their events: `app-2 was paused for 5.0 s, its lease ran out, and app-1 took "lock"`. */
 export function joinClauses(clauses: readonly Clause[]): string {
   const index = ({ facts }: Clause) => facts.at(-1)?.index ?? 0;
-  const sorted = [...clauses]
-    .sort((a, b) => index(a) - index(b))
+  const sorted = clauses
+    .toSorted((a, b) => index(a) - index(b))
     .filter(({ who, text }, i, all) => who !== all[i - 1]?.who || text !== all[i - 1]?.text);
   const texts = sorted.map(({ who, text }, i) => {
     const isSame = who === sorted[i - 1]?.who;

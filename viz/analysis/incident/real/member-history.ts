@@ -41,7 +41,7 @@ export function grouped<Item extends Span>(
   gap: Micros,
 ): (Span & { items: Item[] })[] {
   const groups: (Span & { items: Item[] })[] = [];
-  for (const item of [...items].sort((a, b) => a.from - b.from)) {
+  for (const item of items.toSorted((a, b) => a.from - b.from)) {
     const last = groups.at(-1);
     if (last === undefined || !touch(last, item, gap))
       groups.push({ from: item.from, to: item.to, items: [item] });

@@ -7,6 +7,7 @@
  * those for a queue and for real time.
  */
 
+export { addTested, addWorkloads } from "./counts/add-tested.js";
 export { ProgramCounter } from "./counts/count-programs.js";
 export { Excuses } from "./counts/excuses.js";
 export { LastWords } from "./counts/last-words.js";
@@ -14,8 +15,6 @@ export type { PodFix, ProgramDoubts, TestedOperators } from "./counts/tested.js"
 export {
   type AssertionOutcome,
   type AssertionType,
-  addTested,
-  addWorkloads,
   howEnded,
   isAudited,
   NOTHING_TESTED,

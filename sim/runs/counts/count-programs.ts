@@ -7,17 +7,10 @@ import {
 } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import { IO_AT_LOAD, REFUSED, UNCALLED_EXPORT } from "../../simulation/index.js";
+import { addCalls, addCrashLoops, addEndings, addPoints, addSpins } from "./add-tested.js";
 import { CrashLoops } from "./crash-loops.js";
 import { Excuses } from "./excuses.js";
-import {
-  addCalls,
-  addCrashLoops,
-  addEndings,
-  addPoints,
-  addSpins,
-  type TestedEnding,
-  type TestedProgram,
-} from "./tested.js";
+import type { TestedEnding, TestedProgram } from "./tested.js";
 
 type Counts = { -readonly [Field in keyof TestedProgram]: TestedProgram[Field] };
 

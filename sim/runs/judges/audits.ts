@@ -1,6 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { factFields } from "../../../core/view/index.js";
-import { addCommands, type Tested, type TestedCommands } from "../counts/tested.js";
+import { addCommands } from "../counts/add-tested.js";
+import type { Tested, TestedCommands } from "../counts/tested.js";
 import { type TestedTransactions, transactionsOfFact } from "../counts/transactions.js";
 import type { Broken } from "../properties/broken.js";
 import { auditOfFact } from "./audit-fact.js";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { addTested, NOTHING_TESTED } from "../counts/tested.js";
+import { addTested } from "../counts/add-tested.js";
+import { NOTHING_TESTED } from "../counts/tested.js";
 import { after, type Fact } from "../testing/facts.js";
 import { PodsJudge } from "./pods.js";
 

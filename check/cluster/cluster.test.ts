@@ -112,7 +112,7 @@ test("what must be true eventually is judged at the end", async () => {
     .at("15s", "stop web.service")
     .eventually("web runs", (now) => now.running("web.service").length > 0);
   expect(await messageOf(stopped.check({ seeds: 1 }))).toContain(
-    '"web runs" was false at the end of the run, 0:00:20.000',
+    '"web runs" was false at the end of the run, and still 5 min 0 s later',
   );
 });
 

@@ -286,9 +286,9 @@ export class Cluster {
     return this.#with("sometimes", name, holds, {});
   }
 
-  /** Adds a property that must be true at the end of each run, some time after the last fault. */
-  eventually(name: string, holds: Predicate): Cluster {
-    return this.#with("eventually", name, holds, {});
+  /** Adds a property that must be true after the faults of each run. A run that ends before then goes on, for up to `within`. */
+  eventually(name: string, holds: Predicate, options: PropertyOptions = {}): Cluster {
+    return this.#with("eventually", name, holds, options);
   }
 
   #next(options: ClusterOptions, additions: Additions, properties: readonly Property[]): Cluster {

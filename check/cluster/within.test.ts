@@ -65,10 +65,10 @@ test("an exception that begins after the end does not prolong the run", () => {
   expect(verdictOf(subject)).toMatchObject({ failed: false, at: 15 * SECOND });
 });
 
-test("what must be true eventually gets no extra time", () => {
+test("an eventually without a wait gets no extra time from another property", () => {
   const subject = small()
     .always("first", falseBetween(10, 15), { within: "30s" })
-    .eventually("second", falseBetween(10, 15));
+    .eventually("second", falseBetween(10, 15), { within: "0s" });
   expect(verdictOf(subject).first).toMatchObject({ name: "second", at: 12 * SECOND });
 });
 

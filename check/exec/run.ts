@@ -85,7 +85,12 @@ export class RealRun {
     });
     this.monitor = new PropertyMonitor(
       this.header,
-      properties,
+      // Real time is dear, so a run waits for an `eventually` no longer than it has lasted.
+      properties.map((each) =>
+        each.kind === "eventually"
+          ? { ...each, within: Math.min(each.within, options.scenario.duration) }
+          : each,
+      ),
       this.#cluster.world.simulation.hosts,
     );
   }

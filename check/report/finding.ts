@@ -208,7 +208,7 @@ export function findingOf(run: FailedRun): Finding {
 
 /** A property of daemons is explained by their steps. Programs have an explainer of their own. */
 function explanationOfDaemons(timeline: Timeline, first: Broken): Explanation | null {
-  const moments = isProperty(first) ? daemonMoments(timeline, first.claims) : null;
+  const moments = isProperty(first) ? daemonMoments(timeline, first) : null;
   // A ready-made property says what broke.
   return (
     moments && { sentence: first.claims ? printable(first.detail) : sentenceOf(first), moments }

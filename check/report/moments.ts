@@ -1,5 +1,5 @@
 import { type Micros, RECOVERY } from "../../core/kernel/index.js";
-import { formatTime } from "../../core/view/index.js";
+import { formatDuration, formatTime } from "../../core/view/index.js";
 import { type Broken, isProperty } from "../../sim/runs/index.js";
 import {
   isOfHosts,
@@ -38,7 +38,7 @@ export interface Explanation {
 }
 
 /** Says in a sentence what was violated, and when. */
-export function sentenceOf({ kind, name, at }: Broken): string {
+export function sentenceOf({ kind, name, at, waited }: Broken): string {
   const time = formatTime(at);
   switch (kind) {
     case "always":
@@ -46,7 +46,9 @@ export function sentenceOf({ kind, name, at }: Broken): string {
     case "never":
       return `"${name}" was true at ${time}`;
     case "eventually":
-      return `"${name}" was false at the end of the run, ${time}`;
+      return waited === undefined
+        ? `"${name}" was false at the end of the run, ${time}`
+        : `"${name}" was false at the end of the run, and still ${formatDuration(waited)} later, at ${time}`;
     case "sometimes":
       return `"${name}" was never true`;
     case "invariant":

@@ -1,7 +1,9 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Now } from "../../core/view/index.js";
+import { counted, formatDuration } from "../../core/view/index.js";
 import {
   type Property,
+  type Tested,
   type TestedInput,
   type TestedProperty,
   wordOf,
@@ -54,6 +56,14 @@ export function propertyZeros(tally: Tally): Zero[] {
   });
 }
 
+/** Tells of each `eventually` that has kept runs waiting. */
+export const slowProperties = ({ properties }: Tested): string[] =>
+  properties.flatMap(({ name, late }) =>
+    late === undefined
+      ? []
+      : `"${name}" was slow: in ${counted(late.runs, "run")} it became true only after the end, by up to ${formatDuration(late.by)}. If that is too long, set its within; otherwise raise the duration`,
+  );
+
 /** Why one run that has not violated a property says nothing about it; null if the run has judged it. */
 export function whyUnjudgedInRun(
   property: Property,
@@ -75,12 +85,13 @@ const unsaid: Rule = ({ holds }, _, { words }) => {
 };
 
 const cannotFail = (
-  { within }: Property,
+  { kind, within }: Property,
   { pending }: TestedProperty,
   { subject: { scenario } }: Pick<Tally, "subject">,
 ): Doubt | null => {
   const longest = prolongationMaxOf(scenario);
-  if (within <= longest || (hasTrials(scenario) && pending === 0)) return null;
+  const hasNotWaited = pending === 0 && (kind === "eventually" || hasTrials(scenario));
+  if (within <= longest || hasNotWaited) return null;
   const text = `cannot fail, because within allows ${writeDuration(within)}, and a run waits for at most ${writeDuration(longest)}; shorten within, or raise the duration`;
   return { text, isOpen: true, isProven: true };
 };

@@ -26,7 +26,7 @@ import { unmatchedWords } from "./entries.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
 import { modelZeros } from "./model-zeros.js";
 import { manifestZeros, unlistedZeros } from "./pods.js";
-import { propertyZeros } from "./property-zeros.js";
+import { propertyZeros, slowProperties } from "./property-zeros.js";
 import { releaseZeros } from "./release-zeros.js";
 import { rolloutZeros } from "./rollouts.js";
 import { titleOf } from "./tested.js";
@@ -125,7 +125,7 @@ export async function gapsIn(row: CheckRow, call: Call): Promise<Gaps> {
   const isComplete = call.extent === "complete" && (!isOfTrials || hasAllTrials);
   const zeros = await zerosIn(row, call, isComplete);
   const open = limit === undefined ? [] : [openProperty("trials", printable(limit))];
-  const warnings: string[] = [];
+  const warnings = slowProperties(tally.tested).map(printable);
   for (const { name, text, isOpen, isProven } of zeros) {
     const isAccepted = scenario.allowUntested?.includes(name) === true;
     const told = printable(

@@ -20,7 +20,8 @@ export function earlyEndOf({ scenario, properties }: Subject, position: number):
     return null;
   if (!faults.budget.allowances.some(({ kind }) => kind === "nemesis")) return null;
   const lastRequest = scenario.timeline.at(-1)?.at ?? 0;
-  const longestException = Math.max(0, ...(properties?.list ?? []).map(({ within }) => within));
+  const judged = (properties?.list ?? []).filter(({ kind }) => kind !== "eventually");
+  const longestException = Math.max(0, ...judged.map(({ within }) => within));
   const end = Math.max(faults.budget.until, lastRequest) + longestException + AFTERMATH;
   return end < duration ? end : null;
 }

@@ -265,7 +265,9 @@ function addProperties(one: TestedProperty, other: TestedProperty): TestedProper
     ({ kind, name }) => `${kind} ${name}`,
     (a, b) => ({ ...sum(a, b, ["found", "foundFor"]), most: Math.max(a.most, b.most) }),
   ).slice(0, INPUTS_MAX);
-  return { ...sum(one, other, ["judged", "satisfied", "pending"]), inputs };
+  const [a, b] = [one.late, other.late];
+  const late = a && b ? { runs: a.runs + b.runs, by: Math.max(a.by, b.by) } : (a ?? b);
+  return { ...sum(one, other, ["judged", "satisfied", "pending"]), ...(late && { late }), inputs };
 }
 
 /** Adds the rows that have the same key, and keeps the order in which keys first appear. */

@@ -384,6 +384,8 @@ export interface TestedProperty {
   readonly satisfied: number;
   /** Runs that ended during an exception: one that failed them, or one whose `within` is too long to wait for. */
   readonly pending: number;
+  /** Of an `eventually`: the runs in which it became true only after their end, and the longest such wait. */
+  readonly late?: { readonly runs: number; readonly by: Micros };
   /** Up to 100 things that it has read. */
   readonly inputs: readonly TestedInput[];
 }

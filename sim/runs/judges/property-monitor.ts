@@ -2,6 +2,7 @@ import type { HostState } from "../../../core/host/index.js";
 import {
   type LogHeader,
   type LogRecord,
+  MINUTE,
   type Micros,
   nameMatches,
   SECOND,
@@ -51,6 +52,9 @@ export interface WatchedDaemons {
 /** Bounds the memory of a long run. */
 const UNSEEN_MAX = 10_000;
 
+/** An `eventually` that a run has waited for must stay true so long. Otherwise a service in a crash loop would meet it. */
+const STAYS_TRUE: Micros = MINUTE;
+
 /** A property that has not been decided yet. */
 interface Open {
   readonly property: Property;
@@ -59,6 +63,8 @@ interface Open {
   exceptionSince: Micros | null;
   /** Whether that exception was open at the end of the scenario, so that the run goes on for it. */
   isAwaited: boolean;
+  /** Of an `eventually` that was false at the end: since when it has been true. */
+  trueSince: Micros | null;
   readonly inputs: InputCounter;
   /** Whether it has asked for the states of a daemon. */
   readsStates: boolean;
@@ -94,6 +100,8 @@ export class PropertyMonitor {
   #at: Micros = 0;
   /** The time of `finish`. */
   #finishedAt: Micros = Infinity;
+  /** No run goes on after this time. */
+  #latestEnd: Micros = Infinity;
   /** Count of the changes of keys at the last evaluation; -1 if no property reads them. */
   #keysRead = -1;
   /** The same for the steps of daemons. */
@@ -134,6 +142,7 @@ export class PropertyMonitor {
       isOfHistory: isOfHistory(property),
       exceptionSince: null,
       isAwaited: false,
+      trueSince: null,
       inputs: new InputCounter(),
       readsStates: false,
       isSatisfied: false,
@@ -183,6 +192,8 @@ export class PropertyMonitor {
         judged: Number(hasJudged),
         satisfied: Number(open.isSatisfied),
         pending: Number(open.exceptionSince !== null && open.exceptionSince <= this.#finishedAt),
+        ...(open.trueSince !== null &&
+          !open.isAwaited && { late: { runs: 1, by: open.trueSince - this.#finishedAt } }),
         inputs,
       };
     });
@@ -231,6 +242,7 @@ export class PropertyMonitor {
   finish(at: Micros, withinMax: Micros): void {
     if (this.broken !== null || this.#finishedAt <= at) return;
     this.#finishedAt = at;
+    this.#latestEnd = at + withinMax;
     this.defersHistories = false;
     this.#evaluate(at, true);
     for (const open of this.#open)
@@ -252,11 +264,16 @@ export class PropertyMonitor {
    */
   get undecidedUntil(): Micros | null {
     if (this.broken !== null) return null;
-    const expiries = this.#open.flatMap(({ isAwaited, exceptionSince, property }) =>
-      isAwaited && exceptionSince !== null ? exceptionSince + property.within : [],
-    );
+    const expiries = this.#open.flatMap(({ isAwaited, exceptionSince, trueSince, property }) => {
+      if (!isAwaited || exceptionSince === null) return [];
+      return trueSince === null ? exceptionSince + property.within : this.#steadyAt(trueSince);
+    });
     // Without any record, the next evaluation comes at a full second.
     return expiries.length === 0 ? null : Math.ceil(Math.max(...expiries) / SECOND) * SECOND;
+  }
+
+  #steadyAt(trueSince: Micros): Micros {
+    return Math.min(trueSince + STAYS_TRUE, this.#latestEnd);
   }
 
   get #view(): LiveView {
@@ -325,17 +342,21 @@ export class PropertyMonitor {
       if (this.broken !== null) return;
     }
     for (const judge of this.#judges) this.broken ??= judge.brokenAt(at, ends);
+    // A run that has failed does not wait, and the user's own property comes before the built-in ones.
+    const awaited = ends && this.broken !== null ? this.#open.find(isUnmetEventually) : undefined;
+    if (awaited !== undefined) this.broken = this.#judge(awaited, at, ends, 0) ?? this.broken;
     this.#findUnits();
   }
 
-  #isDue({ property, isOfHistory }: Open, ends: boolean): boolean {
-    if (property.kind === "eventually") return ends;
+  #isDue({ property, isOfHistory, isAwaited }: Open, ends: boolean): boolean {
+    if (property.kind === "eventually") return ends || isAwaited;
     if (property.kind === "sometimes") return !this.reached.has(property);
     return !(isOfHistory && this.defersHistories);
   }
 
-  #judge(open: Open, at: Micros, ends: boolean): Broken | null {
-    const { kind, name, within } = open.property;
+  #judge(open: Open, at: Micros, isEnd: boolean, within = open.property.within): Broken | null {
+    const { kind, name } = open.property;
+    const ends = isEnd || kind === "eventually";
     this.#current = open;
     open.inputs.at = at;
     let answer = evaluate(open.property, this.#now(at), ends);
@@ -353,14 +374,19 @@ export class PropertyMonitor {
       return null;
     }
     if (isWanted) {
+      if (kind === "eventually" && open.isAwaited) open.trueSince ??= at;
+      if (open.trueSince !== null && at < this.#steadyAt(open.trueSince)) return null;
       open.exceptionSince = null;
       open.isAwaited = false;
       return null;
     }
+    open.trueSince = null;
     open.exceptionSince ??= at;
-    if (at - open.exceptionSince < within) return null;
+    const waited = at - open.exceptionSince;
+    if (waited < within) return null;
+    const wait = kind === "eventually" && waited > 0 && { waited };
     if (typeof answer !== "object")
-      return { kind, name, detail: typeof answer === "string" ? answer : "", at };
+      return { kind, name, detail: typeof answer === "string" ? answer : "", at, ...wait };
     const last = open.isOfHistory ? answer.claims.at(-1) : undefined;
     return {
       kind,
@@ -368,6 +394,7 @@ export class PropertyMonitor {
       detail: answer.message,
       at: last === undefined ? at : Math.round(last.seconds * SECOND),
       claims: answer.claims.map(({ seq }) => seq),
+      ...wait,
     };
   }
 
@@ -382,6 +409,9 @@ export class PropertyMonitor {
     }
   }
 }
+
+const isUnmetEventually = ({ property, exceptionSince }: Open): boolean =>
+  property.kind === "eventually" && exceptionSince !== null;
 
 /** Invariants that the scenario of a log expects to be violated. */
 function expectedViolations({ origin }: LogHeader): ReadonlySet<string> {

@@ -13,6 +13,8 @@ export interface Broken {
   readonly detail: string;
   /** When it was violated. */
   readonly at: Micros;
+  /** Of an `eventually`: how long the run has gone on for it after its end. */
+  readonly waited?: Micros;
   /** Of a ready-made or built-in property: the numbers of the records that show it, such as claims that contradict each other. */
   readonly claims?: readonly number[];
   /** @internal The servers don't work without faults either. `detail` is then from a run without any. */

@@ -1,11 +1,11 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { MINUTE, type Micros } from "../../../core/kernel/index.js";
 import type { Now, Said } from "../../../core/view/index.js";
 import { readDuration } from "../../scenario/index.js";
 
 /** Says whether something is true of the cluster at one time. */
 export type Predicate = (now: Now) => boolean;
 
-/** When a property must be true: at any time, at no time, at some time of some run, or at the end of each run. */
+/** When a property must be true: at any time, at no time, at some time of some run, or after the faults of each run. */
 export type PropertyKind = "always" | "never" | "sometimes" | "eventually";
 
 export const PROPERTY_KINDS: readonly PropertyKind[] = [
@@ -15,9 +15,12 @@ export const PROPERTY_KINDS: readonly PropertyKind[] = [
   "eventually",
 ];
 
-/** Options of `always` and `never`. */
+/** Longer than the usual timeouts of locks and queues, and than TCP's longest pause between two retransmissions. */
+const EVENTUALLY_WITHIN: Micros = 5 * MINUTE;
+
+/** Options of `always`, `never` and `eventually`. */
 export interface PropertyOptions {
-  /** How long an exception may last, such as `30s`. Default: no exceptions. */
+  /** How long an exception may last, such as `30s`. Default: no exceptions. Of `eventually`: how long a run waits for it after its end. Default: `5m`. */
   readonly within?: string;
 }
 
@@ -58,7 +61,8 @@ export function property(
     const example = `${kind}("one copy", (now) => now.running("web.service").length <= 1)`;
     throw new PropertyMistake(`${kind} needs a name and a function, such as ${example}`);
   }
-  const limit = within === undefined ? 0 : readDuration(within);
+  const usual = kind === "eventually" ? EVENTUALLY_WITHIN : 0;
+  const limit = within === undefined ? usual : readDuration(within);
   if (limit === null || limit < 0) {
     throw new PropertyMistake(`"${name}": within is "${within}"; expected a duration such as 30s`);
   }

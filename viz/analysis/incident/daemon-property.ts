@@ -80,7 +80,7 @@ export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): S
   const end = timeline.seekTime(at);
   const faults = [...facts(timeline, ["fault.begin"], 0, { until: end })];
   const verdict = verdictIn(timeline.header);
-  const moments = (daemonMoments(timeline, verdict?.claims, end) ?? []).map(
+  const moments = (daemonMoments(timeline, verdict, end) ?? []).map(
     (one): StoryStep => ({ ...one, index: store.indexOfSeq(one.seq), role: "step", basis: "seen" }),
   );
   const steps = [

@@ -12,6 +12,7 @@ import {
   subjectsOf,
   type Timeline,
 } from "../timeline/index.js";
+import { factsAboutItem } from "./named-item.js";
 import { firstOf, isTelling, lastSteps, ownFacts } from "./own-facts.js";
 import { moment, type ViolationMoment } from "./story.js";
 
@@ -48,26 +49,35 @@ const isNews = ({ kind, fields }: LoggedFact): boolean =>
  * The moments up to a record at which a property of daemons was violated; null if no daemon has taken a step. A restart or a lost
  * store often lies long before the damage, so those are told whenever they were, as are the steps that faults have met.
  *
- * @param claims - `seq` of the records that show the violation
+ * @param violated - its `claims` are the `seq` of the records that show it
  */
 export function daemonMoments(
   timeline: Timeline,
-  claims: readonly number[] = [],
+  violated: {
+    readonly kind: string;
+    readonly detail: string;
+    readonly claims?: readonly number[];
+  } | null,
   index = timeline.length - 1,
 ): ViolationMoment[] | null {
   if (!subjectsOf(timeline).has("daemons")) return null;
   const until = findFact(facts(timeline, ENDS), () => true)?.index ?? Infinity;
   const lives = factsBack(timeline, [...ENDS, "host.daemon-started"], index, { until });
+  const { kind, detail = "", claims = [] } = violated ?? {};
+  const ofItem = kind === "eventually" ? factsAboutItem(timeline, detail, index) : [];
+  const last = (): LoggedFact[] => [
+    ...ownFacts(timeline, index),
+    ...causesOfLastStep(timeline, index),
+    ...lastSteps(timeline, index, STEPS_MAX),
+  ];
   return inLogOrder([
     ...firstOf(lives, LIVES_MAX),
     ...firstOf(factsBack(timeline, OF_CLUSTER, index), OF_CLUSTER_MAX, isNews),
-    ...ownFacts(timeline, index),
     ...claims
       .map((seq) => timeline.store.indexOfSeq(seq))
       .flatMap((at) => (at < 0 ? [] : factAt(timeline, at))),
     ...struckSteps(timeline, index),
-    ...causesOfLastStep(timeline, index),
-    ...lastSteps(timeline, index, STEPS_MAX),
+    ...(ofItem.length > 0 ? ofItem : last()),
   ]).map((fact) => moment(fact, phraseOf(timeline, fact)));
 }
 

@@ -30,3 +30,4 @@ timeline:
   - { at: 11s, do: fleet-start, units: web.service }
 expect:
   - { unit: web.service, active: 1, by: 26s }
+  - { unit: app.service, active: 0 }

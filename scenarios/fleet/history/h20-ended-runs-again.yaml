@@ -55,3 +55,4 @@ expect:
   - { facts: systemd.unit, of: import.service, count: 2, during: 4s..9500ms }
   - { facts: systemd.unit, of: migrate.service, count: 0, during: 10s.. }
   - { facts: systemd.unit, of: import.service, count: 0, during: 10s.. }
+  - { unit: import.service, active: 0 }

@@ -43,3 +43,4 @@ timeline:
   - { at: 13s, do: fleet-start, units: everywhere.service }
 expect:
   - { unit: everywhere.service, active: 2, by: 22s }
+  - { unit: app.service, active: 0 }

@@ -25,6 +25,7 @@ import { isRecent } from "../real/host-facts.js";
 import { isVital } from "../real/host-units.js";
 import { isImported } from "../real/imported.js";
 import type { Question } from "../rules/question.js";
+import { stateOf } from "../rules/unit-reasons.js";
 import { isEtcdUnit } from "../rules/why-ended.js";
 import { isFleetFile, scenarioOf, unitSetting, unitsNamed, unitTexts } from "../settings.js";
 import { type Lapse, LOOP_MAX, lapseAt, lapses } from "../unit-history.js";
@@ -102,7 +103,12 @@ export function completedUnits(timeline: Timeline): ReadonlySet<string> {
   for (const { host, fields } of facts(timeline, ["systemd.job"])) {
     if (fields.job !== "start" || fields.result !== "done") continue;
     const { unit } = fields;
-    const now = views.get(host)?.units.get(unit);
+    // A host that is down shows no units.
+    const view = views.get(host);
+    const now =
+      view?.power === "up"
+        ? view.units.get(unit)
+        : stateOf(timeline, host, unit, timeline.length - 1)?.fields;
     if (now?.active === "inactive" && now.result === "success") completed.add(unit);
   }
   return completed;

@@ -46,10 +46,12 @@ const clusters = fc.record({
 
 type Drawn = typeof clusters extends fc.Arbitrary<infer Value> ? Value : never;
 
+/** Only a search judges whether any of its runs has reached the release, so that property is accepted. */
 const textOf = (drawn: Drawn) => `orrery: 1
 name: shop
 duration: ${drawn.seconds}s
 quiet_time: skip
+accept: [releases]
 hosts: [{ group: node, count: 3, address: 10.0.0.11, boot: 5s..20s, os: { version: 1.0.0 } }]
 cloud_config:
   node: |

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
+import { NO_BUDGETS } from "../../adapters/inventory/kubernetes/testing/objects.js";
 import { scratch } from "../../bin/testing/program.js";
 import { warmShellIn } from "../../bin/testing/shell.js";
 import type { NodeDrain } from "../../core/models/kubernetes/index.js";
@@ -42,6 +43,7 @@ test.skipIf(whyNot("databases"))(
     vi.stubEnv("XDG_CACHE_HOME", at("cache"));
     await buildImage(at("box.tar"), { layers: [layerOfMachine("redis-server")] });
     file("policy.yaml", POLICY);
+    file("pdb.json", JSON.stringify(NO_BUDGETS));
     const agree = async (items: object[], seed: number): Promise<void> => {
       file("dump.json", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
       const flags = `--image app:1=box.tar --read PING --rollout policy.yaml --seed ${seed}`;
@@ -49,7 +51,10 @@ test.skipIf(whyNot("databases"))(
       const { code, err } = await warmShellIn(folder, run);
       expect([code, err]).toEqual([expect.toBeOneOf([0, 1]), expect.anything()]);
       const { node, ...rehearsed } = firstDrainIn(at("run.orlog"));
-      const plan = await warmShellIn(folder, `orrery plan drain dump.json --node ${node} --json`);
+      const plan = await warmShellIn(
+        folder,
+        `orrery plan drain dump.json pdb.json --node ${node} --json`,
+      );
       const [{ verdict, homeless, unsure }]: [NodeDrain] = JSON.parse(plan.out).drains;
       // The order of the evictions and the scheduler's ties decide these.
       fc.pre(verdict !== "depends" && unsure.length === 0);

@@ -23,7 +23,7 @@ import {
 } from "../timeline/index.js";
 import { breakingFact, ownFacts, storyOfViolation, violationAt } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
-import { storyOfViolatedProperty } from "./daemon-property.js";
+import { isOfHosts, storyOfViolatedProperty } from "./daemon-property.js";
 import { disturbancesWithin } from "./disturbances.js";
 import { NOTABLE } from "./notable.js";
 import { firstFailures } from "./problems/clients.js";
@@ -61,6 +61,22 @@ const STEPS_MAX = 9;
 /** The steps of daemons may make a story longer, and must leave room for its faults. */
 const OTHERS_MIN = 4;
 
+/** The log does not show what a property of hosts has read. The worst problem that lasted at that time is its likeliest reason. */
+function propertyStory(timeline: Timeline, problem: Problem, tests?: CauseTests): Story {
+  const own = storyOfViolatedProperty(timeline, problem);
+  const violation = own.steps.at(-1);
+  if (violation === undefined || !isOfHosts(timeline)) return own;
+  const { at } = violation;
+  const lasting = problemsIn(timeline).find(
+    ({ kind, spans }) =>
+      kind !== "property" && spans.some(({ from, to }) => from <= at && at <= (to ?? at)),
+  );
+  if (lasting === undefined) return own;
+  const story = storyOf(timeline, lasting, tests);
+  const steps = [...story.steps.filter((step) => step.at <= at), violation];
+  return { ...story, problem, sentence: `${own.sentence}, while ${story.sentence}`, steps };
+}
+
 /** Says why the worst problem of a log happened, or one that is given. The story agrees with its test, if it has one. */
 export function storyOf(
   timeline: Timeline,
@@ -70,7 +86,7 @@ export function storyOf(
   const history = ServiceHistory.of(timeline);
   if (history !== null) return serviceStory(history, problem);
   if (problem === null) return withoutProblem(timeline);
-  if (problem.kind === "property") return storyOfViolatedProperty(timeline, problem);
+  if (problem.kind === "property") return propertyStory(timeline, problem, tests);
   if (problem.kind === "invariant" && !problem.asks?.length)
     return violationStory(timeline, problem);
   const test = tests?.get(problem);

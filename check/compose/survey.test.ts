@@ -63,6 +63,11 @@ test.each<[string, object, string[]]>([
     ["e2e"],
   ],
   [
+    "also if it publishes its report",
+    { web, e2e: { build: ".", ipc: "host", depends_on: ["web"], ports: ["9323:9323"] } },
+    ["e2e"],
+  ],
+  [
     "and any other built caller",
     { web, crawl: { build: "c", ipc: "host", depends_on: ["web"] } },
     ["crawl"],

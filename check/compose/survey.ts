@@ -96,11 +96,14 @@ function unableAmong(services: readonly Outline[]): Set<Outline> {
     able.every(({ image }) => image !== service.image) &&
     able.some((other) => other.isPublished && weightOf(other) >= weightOf(service));
   // A runner of tests is built from the project too, but only calls the application.
-  const isCaller = (service: Outline): boolean =>
-    !service.isPublished &&
-    !services.some((other) => other !== service && needs(other, service)) &&
-    (OF_TESTS.test(`${service.name} ${service.image}`) ||
-      (!usesStore(service) && able.some((other) => needs(service, other))));
+  const isCaller = (service: Outline): boolean => {
+    if (services.some((other) => other !== service && needs(other, service))) return false;
+    const called = able.filter((other) => other !== service && needs(service, other));
+    const isOfTests = OF_TESTS.test(`${service.name} ${service.image}`);
+    // Its own port may be that of its report.
+    if (service.isPublished) return isOfTests && called.length > 0;
+    return isOfTests || (!usesStore(service) && called.length > 0);
+  };
   const application = own.filter(
     (service) =>
       !isCaller(service) &&

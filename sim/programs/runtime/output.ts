@@ -18,9 +18,13 @@ export function say(process: SimulatedProcess, what: unknown, value?: unknown): 
   process.note("program.said", json === undefined ? { what } : { what, value: json });
 }
 
+/** Every JSON text matches. Most other claims don't, which spares them an exception and its stack. */
+const MAY_BE_JSON = /^\s*(?:["[{]|(?:true|false|null|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)\s*$)/;
+
 function parsed(text: string | undefined): unknown {
+  if (text === undefined || !MAY_BE_JSON.test(text)) return text;
   try {
-    return text === undefined ? undefined : JSON.parse(text);
+    return JSON.parse(text);
   } catch {
     return text;
   }

@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
 import { firstPlace, type Line } from "./place.js";
 import type { SimulatedProcess } from "./process.js";
+import { drainTicks } from "./turn.js";
 
 /** Real time that a turn may take, in ms. */
 export const TURN_MS_MAX = 3000;
@@ -57,7 +58,7 @@ export function placeOfLoop(task: () => void, { path, stacks }: SimulatedProcess
   let place: string | null = null;
   const drained = (): void => {
     task();
-    (Reflect.get(process, "_tickCallback") as () => void)();
+    drainTicks();
   };
   Reflect.set(globalThis, Symbol.for("orrery.turn"), drained);
   try {

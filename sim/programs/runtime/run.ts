@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks";
 import { type Packet, programCommandOf, programNames } from "../../../core/host/index.js";
 import {
   createGenerator,
@@ -40,9 +41,15 @@ import { type ProcessRun, SimulatedProcess, type Task } from "./process.js";
 import { ShellProcess } from "./shell-process.js";
 import { strays } from "./strays.js";
 import type { Tap } from "./tap.js";
-import { outside, turn } from "./turn.js";
+import { drainTicks, outside, turn } from "./turn.js";
 
 const realImmediate = setImmediate;
+
+/** For a task that no turn has scheduled. Its scope ends what the task does with `AsyncLocalStorage.enterWith`. */
+const NO_CONTEXT = new AsyncResource("Task");
+
+/** So many turns may follow each other before Node's event loop runs again, and resumes stray code. */
+const QUICK_TURNS_MAX = 64;
 
 /** More turns than this at one simulated time are an endless loop. */
 const TURNS_AT_ONCE_MAX = 200_000;
@@ -117,6 +124,10 @@ export class Run implements ProcessRun {
   #reseeds = 0;
   #containers = 0;
   #turns = 0;
+  /** How many more turns may drain Node's queues themselves. It is 0 outside of the run's own immediate, which is no microtask. */
+  #quickTurns = 0;
+  /** Whether there has been a quick turn since the last reply. */
+  #isLoopOverdue = false;
   #turnsBefore = { at: 0, turns: 0 };
   #until: Micros = 0;
   #done: Done = () => {};
@@ -376,6 +387,12 @@ export class Run implements ProcessRun {
     const due = this.#queue.peekTime();
     if (Math.min(due, nextAt) > at) this.#settle();
     if (simulation.isStopped || Math.min(due, nextAt) > Math.min(this.#until, simulation.endsAt)) {
+      if (this.#isLoopOverdue) {
+        // Stray code must get its chance to fail the run.
+        this.#isLoopOverdue = false;
+        realImmediate(() => this.#continue());
+        return false;
+      }
       simulation.advance(this.#until);
       this.#settle();
       this.#reply(false);
@@ -443,7 +460,8 @@ export class Run implements ProcessRun {
 
   /**
    * Gives a process a turn. Node empties its queues of ticks and microtasks between two immediates, and runs nothing else
-   * between two that were set together. Returns whether the turn is over already.
+   * between two that were set together. Most turns empty the queues themselves, which is faster. Returns whether the turn is
+   * over already.
    */
   #enter(own: SimulatedProcess, task: () => void, context: Task["context"]): boolean {
     const number = ++this.#turns;
@@ -480,11 +498,31 @@ export class Run implements ProcessRun {
       this.#leave(own);
       return true;
     }
+    if (this.#quickTurns > 0 && !this.#setup.suspects.includes(number)) {
+      this.#quickTurns--;
+      this.#isLoopOverdue = true;
+      return this.#takeQuickTurn(own, begin, context ?? NO_CONTEXT);
+    }
     // The immediate inherits the context. A scope around the task itself would stay open when an endless loop is stopped.
     if (context === undefined) realImmediate(begin);
     else context.runInAsyncScope(() => realImmediate(begin));
     realImmediate(() => this.#leaveWhenDrained(own));
     return false;
+  }
+
+  /** Returns whether the turn is over. After an uncaught exception, an immediate ends it. */
+  #takeQuickTurn(own: SimulatedProcess, begin: () => void, context: AsyncResource): boolean {
+    let isDrained = false;
+    try {
+      context.runInAsyncScope(begin);
+      drainTicks();
+      isDrained = !turn.isInterrupted;
+    } finally {
+      // The exception of a tick must reach Node, because only Node can clean its stack of asynchronous ids.
+      if (isDrained) this.#leave(own);
+      else NO_CONTEXT.runInAsyncScope(() => realImmediate(() => this.#leaveWhenDrained(own)));
+    }
+    return isDrained;
   }
 
   /** After a throw in a tick, Node calls the next immediate first, and only then the remaining ticks. Each of those may throw again. */
@@ -495,7 +533,12 @@ export class Run implements ProcessRun {
       return;
     }
     this.#leave(own);
-    this.#continue();
+    this.#quickTurns = QUICK_TURNS_MAX;
+    try {
+      this.#continue();
+    } finally {
+      this.#quickTurns = 0;
+    }
   }
 
   #leave(own: SimulatedProcess): void {

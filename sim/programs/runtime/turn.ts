@@ -8,6 +8,12 @@ export const turn: {
   isInterrupted: boolean;
 } = { process: null, isInterrupted: false };
 
+/**
+ * Empties Node's queues of ticks and microtasks, and reports unhandled rejections, as Node does between two immediates. Within a
+ * microtask it runs no other microtasks. The function is not documented.
+ */
+export const drainTicks = Reflect.get(process, "_tickCallback") as () => void;
+
 let isOutside = false;
 
 /** Calls `task` as the runtime itself, with the real clock and real I/O. */

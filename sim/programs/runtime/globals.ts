@@ -3,9 +3,8 @@
  * next one. A `vm` context would be simpler, but in one `instanceof` fails for Node's objects.
  */
 import { createRequire } from "node:module";
+import { Baseline, type Properties, propertiesOf } from "./baseline.js";
 
-/** Undefined stands for a property that does not exist. */
-type Properties = Map<PropertyKey, PropertyDescriptor | undefined>;
 /** A process, or the properties of a check. */
 type Tenant = object;
 type Snapshot = Map<object, Properties>;
@@ -17,59 +16,29 @@ const LISTENERS: ReadonlySet<PropertyKey> = new Set(["_events", "_eventsCount"])
 
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
 
-const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (key: PropertyKey) => unknown;
-
-/** `globalThis`, its values, Node's modules, and the prototypes of their classes. */
-const builtIns = new Set<object>();
+/** `globalThis`, its values, Node's modules, and the prototypes of their classes, each as it was before the last load. */
+const builtIns = new Map<object, Baseline>();
 /** The properties that each process has changed. They hold its own values while it waits, and the shared ones while it runs. */
 const changes = new WeakMap<Tenant, Snapshot>();
 /** The process whose globals are in place. */
 let present: Tenant | null = null;
-let sharedGlobals: Properties = new Map();
-/** Of the shared globals. -1 if a property may have been added that `countGlobals` misses. */
-let sharedCount = 0;
+let sharedGlobals: Baseline;
 /** All built-in objects before the present process loaded a module. Comparing them after every turn would take too long. */
-let beforeLoad: Snapshot | null = null;
+let beforeLoad: readonly Baseline[] | null = null;
 
-function propertiesOf(owner: object): Properties {
-  const properties: Properties = new Map();
-  for (const key of ownKeys(owner)) properties.set(key, getOwnPropertyDescriptor(owner, key));
-  return properties;
-}
-
-function changedKeys(owner: object, before: Properties): PropertyKey[] {
-  let remaining = 0;
-  const changed: PropertyKey[] = ownKeys(owner).filter((key) => {
-    const old = before.get(key);
-    if (old === undefined) return true;
-    remaining++;
-    const now = getOwnPropertyDescriptor(owner, key);
-    return !Object.is(old.value, now?.value) || old.get !== now?.get;
-  });
-  if (remaining === before.size) return changed;
-  return [...changed, ...[...before.keys()].filter((key) => !Object.hasOwn(owner, key))];
-}
-
-/** Counts the properties that an assignment can add. */
-function countGlobals(): number {
-  return Object.keys(globalThis).length + Object.getOwnPropertySymbols(globalThis).length;
-}
-
-/** Spares most turns `changedKeys`, which takes longer than they do. */
-function areGlobalsShared(): boolean {
-  const globals = globalThis as Record<PropertyKey, unknown>;
-  for (const [key, { get, value } = {}] of sharedGlobals) {
-    if (get ? getterOf.call(globals, key) !== get : !Object.is(globals[key], value)) return false;
-  }
-  return countGlobals() === sharedCount;
+/** Returns the baseline, or a new one if its object has changed. */
+function renewed(baseline: Baseline): Baseline {
+  return baseline.isIntact ? baseline : new Baseline(baseline.owner);
 }
 
 /** Takes away the changes that `own` does not have yet, and adds them to it. */
-function takeNewChanges(own: Snapshot, owner: object, before: Properties): void {
-  for (const key of changedKeys(owner, before)) {
+function takeNewChanges(own: Snapshot, baseline: Baseline): void {
+  const { owner, properties } = baseline;
+  for (const key of baseline.changedKeys()) {
     if (LISTENERS.has(key) || own.get(owner)?.has(key)) continue;
-    own.getOrInsert(owner, new Map()).set(key, put(owner, key, before.get(key)));
+    own.getOrInsert(owner, new Map()).set(key, put(owner, key, properties.get(key)));
   }
+  baseline.isDoubtful = false;
 }
 
 /** Returns the property that it replaces. */
@@ -95,16 +64,18 @@ function exchange(own: Snapshot): void {
 export function switchGlobals(process: Tenant | null): void {
   if (process === present) return;
   if (present === null) {
-    sharedGlobals = propertiesOf(globalThis);
-    sharedCount = countGlobals();
+    sharedGlobals = renewed(sharedGlobals);
   } else {
     const own = changes.get(present) as Snapshot;
     exchange(own);
-    if (sharedCount < 0 || !areGlobalsShared()) {
-      takeNewChanges(own, globalThis, sharedGlobals);
-      sharedCount = countGlobals();
+    if (!sharedGlobals.isIntact) {
+      takeNewChanges(own, sharedGlobals);
+      // A script's `var` cannot be taken away.
+      sharedGlobals = renewed(sharedGlobals);
     }
-    for (const [owner, before] of beforeLoad ?? []) takeNewChanges(own, owner, before);
+    for (const baseline of beforeLoad ?? []) {
+      if (!baseline.isIntact) takeNewChanges(own, baseline);
+    }
   }
   beforeLoad = null;
   present = process;
@@ -113,7 +84,18 @@ export function switchGlobals(process: Tenant | null): void {
 
 /** Call it before a process runs a module, so that its patches of built-in objects are its own too. */
 export function watchBuiltIns(): void {
-  beforeLoad ??= new Map([...builtIns].map((owner) => [owner, propertiesOf(owner)]));
+  if (beforeLoad !== null) return;
+  const own = present === null ? undefined : changes.get(present);
+  const baselines: Baseline[] = [];
+  for (const [owner, last] of builtIns) {
+    // The earlier patches of this process are in place. They may have getters, and the next process will not have them.
+    const isPatched = own?.has(owner) === true;
+    const baseline = isPatched ? new Baseline(owner) : renewed(last);
+    if (isPatched) baseline.isDoubtful = true;
+    else if (baseline !== last) builtIns.set(owner, baseline);
+    baselines.push(baseline);
+  }
+  beforeLoad = baselines;
 }
 
 /** Loads a file for all processes. It must not keep the patches of one, and all need the globals that it sets. */
@@ -148,8 +130,11 @@ export function withGlobalsOf<T>(tenant: Tenant, task: () => T): T {
 
 /** A property that is not configurable could never be taken away, and the next process would fail to define it. */
 function removable(owner: object, key: PropertyKey, given: PropertyDescriptor): PropertyDescriptor {
-  if (present === null || !builtIns.has(owner)) return given;
-  if (owner === globalThis) sharedCount = -1;
+  const baseline = builtIns.get(owner);
+  if (baseline === undefined) return given;
+  baseline.isDoubtful = true;
+  if (owner === globalThis) sharedGlobals.isDoubtful = true;
+  if (present === null) return given;
   if (getOwnPropertyDescriptor(owner, key)?.configurable === false) return given;
   return Object.create(given, { configurable: { value: true } });
 }
@@ -178,7 +163,7 @@ function keepPropertiesRemovable(): void {
 export function installGlobals(): void {
   const require = createRequire(import.meta.url);
   const add = (value: unknown): void => {
-    if (Object(value) === value) builtIns.add(value as object);
+    if (Object(value) === value) builtIns.set(value as object, new Baseline(value as object));
   };
   for (const owner of [globalThis, ...MODULES.map((name) => require(`node:${name}`))]) {
     add(owner);
@@ -191,4 +176,5 @@ export function installGlobals(): void {
   for (const owner of [process, stdout, stderr, performance, Buffer, require.extensions])
     add(owner);
   keepPropertiesRemovable();
+  sharedGlobals = new Baseline(globalThis);
 }

@@ -186,6 +186,45 @@ test("each process has its own globals and patches, and those of shared packages
   await expectLikeNode(file(text, "globals.cjs"));
 });
 
+test.each([
+  ["assigns a global", "globalThis.atob = own", "atob === own"],
+  ["adds a global", "globalThis.added = own", "globalThis.added === own"],
+  ["adds a symbol", "globalThis[Symbol.for('a')] = own", "Symbol.for('a') in globalThis"],
+  ["deletes a global", "delete globalThis.escape", "!('escape' in globalThis)"],
+  ["assigns a method", "Array.prototype.copyWithin = own", "[].copyWithin === own"],
+  ["adds a method", "Math.added = own", "Math.added === own"],
+  ["deletes a method", "delete String.prototype.blink", "!''.blink"],
+  ["hides a property", "Object.defineProperty(Math, 'hidden', { value: 1 })", "'hidden' in Math"],
+  [
+    "defines a getter of the same value",
+    "const { cbrt } = Math; Object.defineProperty(Math, 'cbrt', { get: () => cbrt })",
+    "!!Math.__lookupGetter__('cbrt')",
+  ],
+  [
+    "defines a getter that throws",
+    "Math.__defineGetter__('cbrt', () => { throw own; })",
+    "!!Math.__lookupGetter__('cbrt')",
+  ],
+])("no other process sees it if only one of many starts %s", async (_, patch, isSeen) => {
+  const program = file(`const own = Object.freeze;
+    if (process.env.NAME === "app-10") { ${patch}; }
+    setTimeout(() => ${isSeen} && console.log(process.env.NAME), 3000); ${STAY}`);
+  const subject = small().program("app.service", program, { copies: 10 });
+  for (const seed of [1, 2]) expect((await run(subject, seed)).printed).toEqual(["app-10"]);
+});
+
+test("a store that one turn enters does not reach the next turn", async () => {
+  const program = file(`import { AsyncLocalStorage } from "node:async_hooks";
+    const storage = new AsyncLocalStorage();
+    process.on("beforeExit", () => {
+      console.log(storage.getStore());
+      storage.enterWith("leaked");
+      process.removeAllListeners("beforeExit").on("beforeExit", () => console.log(storage.getStore()));
+      storage.exit(() => setTimeout(() => {}));
+    });`);
+  expect((await run(one(program))).printed.slice(0, 2)).toEqual(["undefined", "undefined"]);
+});
+
 test("an ended process is collected, even with cyclic imports and an open request", async () => {
   file('import "./cycle.mjs";', "cycle.mjs");
   file("exports.all = [];", "node_modules/protobufjs/index.js");
@@ -396,6 +435,15 @@ test.each([
   const subject = small().program("app.service", program, { copies: 2 });
   await expect(subject.check({ seeds: 1 })).rejects.toThrow(new RegExp(`used ${name} at \\S+:\\d`));
   expect(existsSync(path)).toBe(false);
+});
+
+test("stray code fails the run even if the last turns of the run have caused it", async () => {
+  const program = file(`setTimeout(() => {
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = () => { port1.close(); setTimeout(() => {}); };
+    port2.postMessage(1);
+  }, 9000); ${STAY}`);
+  await expect(one(program).check({ seeds: 1 })).rejects.toThrow(/used setTimeout at \S+:3/);
 });
 
 test("asynchronous zlib and crypto give the results of their twins, and take no time", async () => {

@@ -55,6 +55,7 @@ const VALUES: Record<string, fc.Arbitrary<unknown>> = {
   rules: fc.constantFrom(2, 3, 4, 5),
   date: days,
   spinAt: some(fc.nat().map((address) => `a@0x${address.toString(16)}`)),
+  etcdVersion: fc.constantFrom("3.4", "3.6.16"),
   seeds: port,
   workers: fc.integer({ min: 1, max: 256 }),
   for: port.map((seconds) => seconds * 1e6),

@@ -2,7 +2,16 @@
 import { type Command, Option } from "commander";
 import { isPhrase, QUIET_TIMES, SAFEGUARDS } from "../../sim/scenario/index.js";
 import { declareOutputs } from "../output/index.js";
-import { addOptions, collect, listed, oneOf, single, toggle, type Values } from "./option-table.js";
+import {
+  addOptions,
+  collect,
+  listed,
+  matching,
+  oneOf,
+  single,
+  toggle,
+  type Values,
+} from "./option-table.js";
 import type { CHOICES } from "./subject-options.js";
 
 /** The options that choose among the forms of a scenario. */
@@ -24,6 +33,11 @@ export const CHANGES = {
     read: (text: string, before: readonly string[] = []): readonly string[] =>
       isPhrase(text) ? [...before, text] : collect(text, before),
   },
+  etcdVersion: single(
+    "--etcd <version>",
+    "the version of the simulated etcd, such as 3.4. Default: that of the scenario, and 3.6 with --program",
+    matching(/^\d+\.\d+(?:\.\d+)?$/, "a version such as 3.4"),
+  ),
   realAddons: toggle("--real-addons", "let addons of Node use your real files and servers"),
   quietTime: oneOf(
     "--quiet-time <mode>",

@@ -6,6 +6,7 @@ import {
   BUGS,
   choicesOf,
   counterfactual,
+  electionDefaults,
   type FaultPlan,
   hasNextVersion,
   hasRoutes,
@@ -90,7 +91,10 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
     if (RETIRED_BUGS.has(name)) warnOfRetired("--bug", name);
     else requireKnown(BUGS, "--bug", name);
   }
-  let { safeguards } = scenario;
+  if (flags.etcdVersion !== undefined && scenario.withoutEtcd)
+    refuseIn("--etcd", "hosts without the simulated etcd", "a cluster with it", "Leave it out.");
+  const { etcdVersion: version = scenario.etcd.version } = flags;
+  let safeguards = safeguardsWithEtcd(scenario, version);
   for (const text of flags.safeguard ?? []) {
     const safeguard = accept(readSafeguard(text));
     if (scenario.withoutEtcd && !Object.keys(safeguard).some((key) => OF_UPDATES.includes(key)))
@@ -108,6 +112,7 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   const accepting = withAccepted(scenario, flags.accept ?? []);
   return {
     ...accepting,
+    etcd: { ...scenario.etcd, version },
     safeguards,
     bugs: [...new Set([...scenario.bugs, ...bugs])].sort(),
     ...(flags.realAddons && { allowUntested: [...(accepting.allowUntested ?? []), REAL_ADDONS] }),
@@ -115,6 +120,17 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
     ...(flags.fileSystem && { fileSystem: flags.fileSystem }),
     ...(flags.spinAt && { spins: flags.spinAt }),
   };
+}
+
+/** The settings of elections follow the defaults of another version, unless the scenario differs from those of its own. */
+function safeguardsWithEtcd(
+  { etcd, safeguards }: Scenario,
+  version: string,
+): Scenario["safeguards"] {
+  const [before, after] = [electionDefaults(etcd.version), electionDefaults(version)];
+  const follow = (key: keyof typeof before): boolean =>
+    (safeguards[key] === before[key] ? after : safeguards)[key];
+  return { ...safeguards, preVote: follow("preVote"), checkQuorum: follow("checkQuorum") };
 }
 
 /** The words of `orrery run` that change its scenario as these flags have. */

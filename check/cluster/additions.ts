@@ -18,6 +18,8 @@ export interface Additions {
   readonly candidates?: Servers["candidates"];
   readonly workload?: WorkloadOptions;
   readonly rollout?: Rollout;
+  /** Kinds of faults that the budget leaves out. */
+  readonly except?: unknown;
   /** Additions to the cloud-configs of groups of hosts. */
   readonly cloudConfigs?: Settings;
   readonly units: readonly { readonly name: string; readonly text: string }[];

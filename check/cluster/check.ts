@@ -25,6 +25,7 @@ import {
   NO_FAULTS,
   parseFaultPlan,
   readChoices,
+  readDuration,
   type Scenario,
   takesAnyDate,
   whyPassProvesNoFix,
@@ -63,6 +64,8 @@ export interface Seeds {
   readonly from?: number;
   /** Number of seeds: 100, and 1,000 to 10,000 for daemons without etcd. */
   readonly seeds?: number;
+  /** Real time after which no further seed begins, such as `30s`. Without `seeds`, there are as many as fit. */
+  readonly for?: string | undefined;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
   /** Check this seed only. */
@@ -143,7 +146,7 @@ export async function checkProperties(
   scenario: Scenario,
   properties: readonly Property[],
   options: Seeds & Calls & { readonly signal?: AbortSignal } = {},
-  onRun: (runs: number) => void = () => undefined,
+  onRun: (runs: number, hasFailed: boolean) => void = () => undefined,
 ): Promise<PropertyReport> {
   const { signal, seed } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
@@ -178,7 +181,7 @@ export async function checkProperties(
     sweeps: seed === undefined && faults === undefined,
     wholeSweep: options.wholeSweep,
     signal,
-    onVerdict: (_subject, _verdict, { runs }) => onRun(runs),
+    onVerdict: (_subject, { failed }, { runs }) => onRun(runs, failed),
   });
   const [row] = rows;
   if (row === undefined) throw new RangeError("a check of one subject has one row");
@@ -220,9 +223,14 @@ function doubtOfVersion(scenario: Scenario, rules: number | undefined): string |
 
 function seedsOf(
   scenario: Scenario,
-  { seed, seeds }: Seeds,
-): Pick<CheckLimits, "seeds" | "isEnough"> {
+  { seed, seeds, for: time }: Seeds,
+): Pick<CheckLimits, "seeds" | "isEnough" | "timeMs"> {
   if (seed !== undefined) return { seeds: 1 };
+  if (time !== undefined) {
+    const micros = typeof time === "string" ? readDuration(time) : null;
+    if (!micros) throw new TypeError(`for: found ${time}, expected a time such as "30s"`);
+    return { seeds, timeMs: micros / 1_000 };
+  }
   if (seeds !== undefined) return { seeds };
   if (scenario.rehearsal !== undefined) return { seeds: ROLLOUT_SEEDS };
   return daemonSeedsOf(scenario) ?? { seeds: USUAL_SEEDS };

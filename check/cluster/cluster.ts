@@ -41,6 +41,7 @@ import { removeOldLog, saveLog } from "./failure-log.js";
 import { earlyFailureNotes } from "./failure-notes.js";
 import type { ClusterOptions } from "./options.js";
 import { type ProgramOptions, pathOf, programOf } from "./programs.js";
+import { printPass, progressPrinter } from "./progress.js";
 import type { RolloutOptions } from "./rollout.js";
 import { accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
 import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
@@ -63,6 +64,7 @@ export interface CheckOptions extends Seeds {
 /** Those of `CheckOptions`, and the `signal` that `checkProperties` takes. */
 const CHECK_OPTIONS = {
   seeds: true,
+  for: true,
   from: true,
   seed: true,
   faults: true,
@@ -334,17 +336,23 @@ export class Cluster {
     const bugs = knownBugs(bug);
     const file = this.#load();
     const { scenario } = this.subject(bugs);
-    const report = await checkProperties(scenario, this.#properties, {
-      ...seeds,
-      isUpdateImplied: file.isUpdateImplied,
-      dropped: this.dropped(),
-    });
+    const report = await checkProperties(
+      scenario,
+      this.#properties,
+      {
+        ...seeds,
+        isUpdateImplied: file.isUpdateImplied,
+        dropped: this.dropped(),
+      },
+      progressPrinter(),
+    );
     // Vitest and Jest kill their workers.
     keepCompiledCode();
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
     if (report.judgement.verdict === "passed") {
       warn([...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
+      if (seeds.seed === undefined) printPass(scenario, report.tested);
       if (out !== undefined) removeOldLog(out);
       return tested ? report.tested : undefined;
     }

@@ -1,4 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
+import { fieldsOf } from "../../core/view/index.js";
 import { writeDuration } from "../../sim/scenario/index.js";
 import type { Settings } from "./options.js";
 
@@ -38,6 +39,16 @@ export function defaultFaults(
       // A host that is paused for longer than fleet's TTL returns with units that run elsewhere by then.
       pause: { count: "0..1", for: "100ms..1s" },
       "slow-disk": { count: "0..1", for: "1s..20s", delay: "10ms..300ms" },
+      nemesis: { count: 1, for: writeDuration(until - from) },
     },
   };
+}
+
+/** Adds the option `except` to the `faults` of a scenario. @throws TypeError if they have no budget */
+export function withoutKinds(faults: unknown, except: unknown): unknown {
+  if (except === undefined) return faults;
+  const { budget } = fieldsOf(faults);
+  if (budget === undefined)
+    throw new TypeError("faults: except needs random faults, and this cluster has none; remove it");
+  return { budget: { ...fieldsOf(budget), except } };
 }

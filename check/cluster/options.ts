@@ -1,5 +1,5 @@
 import type { Plugin } from "../../core/checks/cluster/index.js";
-import type { FileSystemChoice, WrittenScenario } from "../../sim/scenario/index.js";
+import type { FaultKind, FileSystemChoice, WrittenScenario } from "../../sim/scenario/index.js";
 
 /** Part of a scenario file, with its keys. */
 export type Settings = Readonly<Record<string, unknown>>;
@@ -44,13 +44,19 @@ export interface ClusterOptions extends ScenarioOptions {
   /** Length of a run: 3m, and 70s with only programs or daemons. With `publish`, a run lasts until the hosts can have updated. */
   readonly duration?: string;
   /**
-   * `default`: cut and bad links, crashes, killed processes, pauses and slow disks, in the middle half of a run, or during
-   * the update after `publish`. `none`: none. Or a `plan` or `budget`, as in a scenario file. Default for a scenario file: what it says.
+   * `default`: cut and bad links, crashes, killed processes, pauses and slow disks, at random times and right after each kind of step,
+   * in the middle half of a run or during the update after `publish`. `{ except: ["pause"] }`: those without some kinds. `none`: none.
+   * Or a `plan` or `budget`, as in a scenario file. Default for a scenario file: what it says.
    */
-  readonly faults?: "default" | "none" | Section<"faults">;
+  readonly faults?:
+    | "default"
+    | "none"
+    | { readonly except: readonly FaultKind["kind"][] }
+    | Section<"faults">
+    | undefined;
   /** Default: `fleet_profile: fixed`, which is fleet without its known bugs. */
   readonly safeguards?: Section<"safeguards">;
-  /** `false`: the cluster has only the hosts of its programs, and no etcd. */
+  /** `false`: the cluster has only the hosts of its programs, and no etcd. Default: version 3.6, or 3.4 for fleet and the reboot lock, which need the v2 API. */
   readonly etcd?: Section<"etcd"> | false;
   /** The defaults are those of `orrery drive`, such as `agent_ttl: 30s`. */
   readonly fleet?: Section<"fleet">;

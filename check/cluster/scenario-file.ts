@@ -32,7 +32,7 @@ import {
 import { withPlugins } from "../../sim/simulation/index.js";
 import type { Additions } from "./additions.js";
 import { daemonFaults, daemonGroups, unitOfDaemon } from "./daemons.js";
-import { defaultFaults } from "./default-faults.js";
+import { defaultFaults, withoutKinds } from "./default-faults.js";
 import { dependenciesAmong } from "./dependencies.js";
 import type { ClusterOptions, Settings } from "./options.js";
 import {
@@ -53,10 +53,14 @@ import {
   servedPorts,
 } from "./programs.js";
 import { rehearsed } from "./rollout.js";
+import { refuseUnknownOptions } from "./unknown-options.js";
 
 /** Hosts after these are no members of etcd. */
 const MEMBERS_MAX = 5;
 const HOSTS_MAX = 200;
+/** The newest etcd of the model. fleet and locksmith need the v2 API, which that has lost. */
+const ETCD = "3.6";
+const ETCD_WITH_V2 = "3.4";
 /** The last quarter of a run has no faults. It must outlast the 30 s in which fleet gives a host up, and the start of its units. */
 const DURATION_WITH_FLEET = "3m";
 const DURATION_WITHOUT_FLEET = "70s";
@@ -77,6 +81,11 @@ export function scenarioOf(
   options: ClusterOptions,
   additions: Additions,
 ): ScenarioFile & { readonly isUpdateImplied: boolean } {
+  const { faults } = options;
+  if (typeof faults === "object" && faults !== null && "except" in faults) {
+    refuseUnknownOptions("faults", faults, { except: true });
+    return scenarioOf({ ...options, faults: undefined }, { ...additions, except: faults.except });
+  }
   const updated = withImpliedUpdate(options, additions);
   const members = Math.min(options.hosts ?? 3, MEMBERS_MAX);
   const hasLock = updated !== null && options.etcd !== false && additions.programs.length > 0;
@@ -139,7 +148,7 @@ function withoutPlugins(
   const { scenario: given, ...changes } = options;
   const base = given === undefined ? null : readGiven(given);
   const isChanged =
-    (additions.workload ?? additions.daemons) !== undefined ||
+    (additions.workload ?? additions.daemons ?? additions.except) !== undefined ||
     Object.values(changes).some((value) => value !== undefined) ||
     additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
@@ -291,11 +300,14 @@ function rawOf(
     orrery: 1,
     name: "cluster",
     duration: hasFleet ? DURATION_WITH_FLEET : DURATION_WITHOUT_FLEET,
-    ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
     ...(hasOwnCode ? {} : { quiet_time: "skip" }),
     ...given,
-    ...(changes.etcd === false ? { etcd: undefined, without_etcd: true } : {}),
+    ...(changes.etcd === false
+      ? { etcd: undefined, without_etcd: true }
+      : {
+          etcd: { version: hasFleet || needsOs || butane ? ETCD_WITH_V2 : ETCD, ...changes.etcd },
+        }),
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
       ...programGroups(programs, files),
@@ -354,7 +366,7 @@ interface Line {
 /** Writes the scenario with one line for each option and call, so that a diagnostic can name it. */
 function linesOf(
   raw: Settings,
-  { units, timeline, programs, procfile, daemons = [], needsHosts }: Additions,
+  { units, timeline, programs, procfile, daemons = [], needsHosts, except }: Additions,
   files: readonly string[],
 ): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
@@ -394,7 +406,7 @@ function linesOf(
     ...others,
     ...servedPorts(programs),
     duration,
-    faults: afterStart(chosen, start),
+    faults: withoutKinds(afterStart(chosen, start), except),
   };
   const upgraded = programs.filter(
     ({ host }) => host === undefined || !hasOnlyDeploy({ procfile }),

@@ -34,6 +34,7 @@ import {
 import { podLines } from "./pods.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { folded, routeRows } from "./routes.js";
+import { modelsText } from "./settings.js";
 import { storyLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -440,7 +441,9 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
     realTime === null
       ? `${counted(tally.events, "event")}, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
       : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
+  const models = failure === null ? modelsText(tally.subject.scenario) : null;
   const details = [
+    ...(models === null ? [] : [`with ${models}`]),
     ...engineLines(tally.subject.scenario),
     ...rehearsalLines(tally),
     ...linesOfTrials(row),

@@ -1,6 +1,12 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { counted } from "../../core/view/index.js";
-import { runsEtcd, type Scenario, settle, writeDuration } from "../../sim/scenario/index.js";
+import {
+  type FleetProfile,
+  runsEtcd,
+  type Scenario,
+  settle,
+  writeDuration,
+} from "../../sim/scenario/index.js";
 
 /** What a maintainer asks for first. Durations are in µs. */
 export interface RunSettings {
@@ -40,4 +46,19 @@ export function settingsText({ hosts, osVersions, etcd }: RunSettings): string {
   const { version, heartbeat, election } = etcd;
   const times = `heartbeat ${writeDuration(heartbeat)}, election ${writeDuration(election)}`;
   return `${count}; etcd ${version}, ${times}`;
+}
+
+const FLEETS: Readonly<Record<FleetProfile, string>> = {
+  faithful: "fleet with its known bugs",
+  documented: "fleet as it is documented",
+  fixed: "fleet without its known bugs",
+};
+
+/** Names the models of etcd and fleet that a check has run, such as `etcd 3.4 and fleet with its known bugs`. Null without etcd. */
+export function modelsText(scenario: Scenario): string | null {
+  const { etcd } = settingsOf(scenario, 1);
+  if (etcd === null) return null;
+  const hasFleet = scenario.hosts.some(({ cloudConfig }) => cloudConfig.includes("fleet.service"));
+  const { fleetProfile } = scenario.safeguards;
+  return `etcd ${etcd.version}${hasFleet ? ` and ${FLEETS[fleetProfile]} (fleet_profile: ${fleetProfile})` : ""}`;
 }

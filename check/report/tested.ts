@@ -33,6 +33,7 @@ const INPUTS: Readonly<Record<PropertyInput, (name: string) => string>> = {
 export function testedLines({
   runs,
   faults,
+  steps,
   programs,
   properties,
   histories,
@@ -44,6 +45,7 @@ export function testedLines({
   const isOrderly = rollouts !== undefined && faults.length === 0;
   return [
     ...(isOrderly ? [] : faultLines(faults)),
+    ...stepLines(steps),
     ...rolloutLines(programs),
     ...programs.flatMap(({ points, ...program }) =>
       programLines(
@@ -108,6 +110,16 @@ function faultLines(faults: readonly TestedFault[]): string[] {
   return [
     `faults that struck: ${struck.join(", ") || "none"}`,
     ...(groups.length === 0 ? [] : [`not tested: ${groups.join("; ")}`]),
+  ];
+}
+
+/** Tells which kinds of steps the nemesis of hosts has struck. */
+export function stepLines(steps: Tested["steps"]): string[] {
+  if (!steps?.length) return [];
+  const missed = steps.filter(({ struck }) => struck === 0).map(({ fact }) => fact);
+  const share = `${steps.length - missed.length} of ${counted(steps.length, "kind")} of steps`;
+  return [
+    `faults came right after ${share}${missed.length === 0 ? "" : `, but never after ${missed.sort().join(", ")}`}`,
   ];
 }
 

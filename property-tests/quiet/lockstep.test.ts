@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type ClusterOptions, cluster } from "../../check/index.js";
 import { hashState, SECOND } from "../../core/kernel/index.js";
 import { simulateHosts } from "../../sim/runs/index.js";
-import type { Scenario } from "../../sim/scenario/index.js";
+import { isTimed, type Scenario } from "../../sim/scenario/index.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
 import type { Simulation } from "../../sim/simulation/index.js";
 
@@ -35,8 +35,10 @@ test("each fault and each action meets full Raft", async () => {
   await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const run = simulateHosts({ scenario: withUnits({}).scenario, seed });
-      const times = [...run.plan.faults, ...run.scenario.timeline].map(({ at }) => at);
-      for (const at of times.flatMap((time) => [time - SECOND / 2, time]).sort((a, b) => a - b)) {
+      const times = [...run.plan.faults.filter(isTimed), ...run.scenario.timeline].map(
+        ({ at }) => at,
+      );
+      for (const at of times.flatMap((time) => [time - SECOND / 4, time]).sort((a, b) => a - b)) {
         run.advance(at);
         expect(isInStep(run)).toBe(false);
       }

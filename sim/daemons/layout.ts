@@ -90,7 +90,7 @@ export function needsNoOs(scenario: Scenario, { faults }: FaultPlan): boolean {
       (fault) =>
         fault.kind === "nemesis" ||
         fault.kind === "at-step" ||
-        (fault.aim === undefined && faultRow(fault).beginWithoutOs !== undefined),
+        ((fault.aim ?? fault.when) === undefined && faultRow(fault).beginWithoutOs !== undefined),
     )
   );
 }

@@ -19,7 +19,8 @@ export {
   writeFault,
   writeFaultPlan,
 } from "./encode.js";
-export { outageOf } from "./limits.js";
+export { HostNemesis } from "./host-nemesis.js";
+export { hostsAway, outageOf } from "./limits.js";
 export { type Obstacle, obstacleTo } from "./obstacle.js";
 export { ALL_AT_ONCE, hasMovingOutage, whyNoMovingOutage, withPeers } from "./peers.js";
 export { requestedGlobs } from "./requested-globs.js";

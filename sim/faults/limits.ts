@@ -32,7 +32,8 @@ export function outageOf(scenario: Scenario, fault: Fault): Outage | null {
   return isAimed(fault) ? { ...outage, anywhere: true } : outage;
 }
 
-function hostsAway({ hosts }: Scenario, fault: Fault): readonly NodeIndex[] {
+/** The hosts that a fault stops, or the smaller side of its cut. */
+export function hostsAway({ hosts }: Scenario, fault: Fault): readonly NodeIndex[] {
   if ("host" in fault) return [fault.host];
   if (!("from" in fault)) return hosts.map(({ index }) => index);
   const left = fault.from.filter((node) => node < hosts.length);
@@ -47,15 +48,17 @@ export function minorityOf(scenario: Scenario): number {
   return Math.max(0, Math.floor((members - 1) / 2));
 }
 
+type Limits = Pick<FaultBudget, "hostsAtOnce" | "keep">;
+
 /** Builds a fault plan within the limits of a budget. */
 export class FaultLimiter {
   readonly #scenario: Scenario;
-  readonly #budget: FaultBudget;
+  readonly #budget: Limits;
   readonly #minority: number;
   readonly #faults: Fault[] = [];
   readonly #outages = new Map<Fault, Outage>();
 
-  constructor(scenario: Scenario, budget: FaultBudget) {
+  constructor(scenario: Scenario, budget: Limits) {
     this.#scenario = scenario;
     this.#budget = budget;
     this.#minority = minorityOf(scenario);

@@ -226,6 +226,7 @@ export function plainerFaults(fault: Fault, mayLoseAim: boolean, durationMin = 1
     const { aim: _, ...plain } = fault;
     plainer.push(plain);
   }
+  if (fault.when?.wait) plainer.push({ ...fault, when: { ...fault.when, wait: 0 } });
   for (const name of shrinks) {
     const values = parameters[name]?.simpler?.(Reflect.get(fault, name)) ?? [];
     for (const value of values) plainer.push({ ...fault, [name]: value });

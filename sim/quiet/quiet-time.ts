@@ -10,6 +10,7 @@ import {
 import { FLEET_FIXES } from "../../core/models/fleet/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
 import { type Agenda, PACKET, TIMER, type TimerSlot } from "../agenda/index.js";
+import { isTimed } from "../scenario/index.js";
 import { SleepingClocks } from "./clocks.js";
 import { isForSleepers } from "./events.js";
 import {
@@ -114,7 +115,7 @@ export class QuietTime {
     agenda.watcher = (what, node, payload, delay, guard) =>
       this.#added(what, node, payload, delay, guard);
     run.network.onImpair = () => this.#hear("all", "a cut or disturbed link", -1, false);
-    for (const { at } of plan.faults) {
+    for (const { at } of plan.faults.filter(isTimed)) {
       run.schedule(Math.max(0, at - BEFORE_FAULT), () => this.#hear("all", "the next fault", -1));
     }
     this.#lookAt(SECOND);

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Fault, MadeFault } from "../scenario/index.js";
+import { type Fault, isTimed, type MadeFault } from "../scenario/index.js";
 import type { FaultInjector, World } from "../world/index.js";
 
 type FaultyWorld = World & { readonly scenarioEndsAt: Micros };
@@ -12,14 +12,14 @@ export class FaultSchedule {
   until: Micros = 0;
   /** Whether no further fault may begin. */
   isClosed = false;
+  /** Above the IDs of all faults so far. */
+  nextId = 0;
 
   readonly #world: FaultyWorld;
   readonly #injector: FaultInjector;
   readonly #changed: () => void;
   /** Streams between members that are stalled. */
   #stalls = 0;
-  /** Above the IDs of all faults so far. */
-  #nextId = 0;
 
   /** @param changed - called when a fault has begun or ended */
   constructor(world: FaultyWorld, injector: FaultInjector, changed: () => void) {
@@ -28,22 +28,27 @@ export class FaultSchedule {
     this.#changed = changed;
   }
 
-  add(fault: Fault): void {
-    this.#nextId = Math.max(this.#nextId, fault.id + 1);
-    this.#world.schedule(fault.at, () => this.#injector.aim(fault, (aimed) => this.#begin(aimed)));
+  /** @param after - the step for which it has waited, in words */
+  add(fault: Fault, after?: string): void {
+    this.nextId = Math.max(this.nextId, fault.id + 1);
+    if (!isTimed(fault)) return;
+    const begin = (aimed: Fault): void => this.#begin(aimed, after);
+    this.#world.schedule(fault.at, () => this.#injector.aim(fault, begin));
     this.#world.schedule(fault.at + fault.duration, () => this.end(fault.id));
   }
 
   /** Begins a fault now. Its maker ends it, so the record only has the longest time that it may last. */
   make(made: MadeFault, longest: Micros): () => void {
-    const id = this.#nextId++;
+    const { faults } = this.#world.scenario;
+    if (faults.kind === "budget" && faults.budget.except?.includes(made.kind)) return () => {};
+    const id = this.nextId++;
     this.#begin({ id, at: this.#world.at, duration: longest, ...made });
     return () => this.end(id);
   }
 
-  #begin(fault: Fault): void {
+  #begin(fault: Fault, after?: string): void {
     if (this.isClosed || this.#world.at > this.#world.scenarioEndsAt) return;
-    this.#world.record("", "fault.begin", { id: fault.id, fault }, null);
+    this.#world.record("", "fault.begin", { id: fault.id, fault, ...(after && { after }) }, null);
     this.active.set(fault.id, fault);
     this.#injector.begin(fault);
     this.#changed();

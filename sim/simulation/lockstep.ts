@@ -5,24 +5,26 @@ import {
   type Micros,
   type NodeIndex,
   nextBelow,
-  SECOND,
 } from "../../core/kernel/index.js";
 import {
   commitInStep,
   type EtcdState,
   enterStep,
   isAtRest,
+  isIdleExpiry,
   isLevelWith,
+  isQuorumRead,
   type LogData,
   leaveStep,
   nextEntry,
   proposeAgain,
   type Running,
+  readInStep,
   tickInStep,
 } from "../../core/models/etcd/index.js";
 import type { RaftId } from "../../core/models/raft/index.js";
 import { type QuietTime, whyNeverQuiet } from "../quiet/index.js";
-import { drawSpan, type FaultPlan, type Scenario } from "../scenario/index.js";
+import { drawSpan, type FaultPlan, isTimed, type Scenario } from "../scenario/index.js";
 import type { Connections, Disks, World } from "../world/index.js";
 import type { Hardware } from "./hardware.js";
 
@@ -30,7 +32,7 @@ import type { Hardware } from "./hardware.js";
 const TICK: Micros = 500 * MILLISECOND;
 
 /** Raft runs in full around a fault or an action, so that these meet messages in flight and writes that are not synced. */
-const AROUND = { before: SECOND, after: 200 * MILLISECOND };
+const AROUND = { before: 300 * MILLISECOND, after: 200 * MILLISECOND };
 
 /** After an end of the lockstep, its cause has this long to show. */
 const PAUSE: Micros = 300 * MILLISECOND;
@@ -92,7 +94,7 @@ interface Group {
 
 /**
  * While all running members are level, healthy and connected, and have a quorum, the outcome of Raft is known. They then commit each
- * proposal in one event, and send no heartbeats. Stores, watches and expiry run as always.
+ * proposal in one event, and send no heartbeats. Stores, watches and expiry run as always, but a proposal that changes no store gets no entry.
  */
 export class Lockstep {
   readonly #run: SteppedRun;
@@ -105,8 +107,14 @@ export class Lockstep {
   constructor(run: SteppedRun, parts: LockstepParts) {
     this.#run = run;
     this.#parts = parts;
-    for (const { at } of [...run.plan.faults, ...run.scenario.timeline])
-      run.schedule(Math.max(0, at - AROUND.before), () => this.end(at + AROUND.after));
+    for (const { at } of [...run.plan.faults.filter(isTimed), ...run.scenario.timeline])
+      this.endAround(at);
+  }
+
+  /** Lets Raft run in full around the time of a fault or an action. */
+  endAround(at: Micros): void {
+    const run = this.#run;
+    run.schedule(Math.max(run.at, at - AROUND.before), () => this.end(at + AROUND.after));
   }
 
   get isOn(): boolean {
@@ -214,6 +222,7 @@ export class Lockstep {
   }
 
   #propose(group: Group, from: Member, data: LogData, cause: number): void {
+    if (isIdleExpiry(from.run, data)) return;
     group.waiting.push({ from, data, cause });
     group.lastDue = Math.max(group.lastDue, this.#run.at + this.#drawDelay(group, from));
     this.#run.schedule(group.lastDue, () => {
@@ -240,9 +249,15 @@ export class Lockstep {
   }
 
   #commit({ members, ids, waiting }: Group): void {
-    const { data, cause } = waiting.shift() as Group["waiting"][number];
-    const entry = nextEntry(members[0].run, data);
+    const { from, data, cause } = waiting.shift() as Group["waiting"][number];
     this.#parts.quiet?.ownEvent();
+    if (isQuorumRead(data)) {
+      const output = new MemberOutput();
+      readInStep(from.state, from.run, data, this.#parts.steps.memberTime(from.node), output);
+      this.#parts.steps.completeInStep(from.node, SYNCED, cause, output);
+      return;
+    }
+    const entry = nextEntry(members[0].run, data);
     // All members take the entry before any host reacts, because a reaction may end the lockstep.
     const outputs = members.map(({ node, state, run }) => {
       const output = new MemberOutput();

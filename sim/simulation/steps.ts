@@ -35,6 +35,7 @@ import type { Journal } from "./journal.js";
 import type { Lockstep } from "./lockstep.js";
 import type { RunMonitor } from "./monitor.js";
 import { PeerNodes } from "./peer-nodes.js";
+import type { StepFaults } from "./step-faults.js";
 
 /** The parts of a run that take part in a step. */
 export interface StepParts {
@@ -43,6 +44,7 @@ export interface StepParts {
   readonly monitor: RunMonitor;
   readonly hardware: Hardware;
   readonly faults: FaultInjector;
+  readonly stepFaults: StepFaults;
   readonly daemons: DaemonTable;
   readonly quiet: QuietTime | null;
   /** Called after a step that may have changed more than the Raft state of a host, before its facts. */
@@ -70,6 +72,7 @@ export class HostSteps {
   readonly #monitor: RunMonitor;
   readonly #hardware: Hardware;
   readonly #faults: FaultInjector;
+  readonly #stepFaults: StepFaults;
   readonly #daemons: DaemonTable;
   readonly #quiet: QuietTime | null;
   readonly #changed: StepParts["changed"];
@@ -88,6 +91,7 @@ export class HostSteps {
     this.#monitor = parts.monitor;
     this.#hardware = parts.hardware;
     this.#faults = parts.faults;
+    this.#stepFaults = parts.stepFaults;
     this.#daemons = parts.daemons;
     this.#quiet = parts.quiet;
     this.#changed = parts.changed;
@@ -252,6 +256,7 @@ export class HostSteps {
     this.#invariants.afterStep(node, this.#agenda.at, seq);
     for (const effect of effects) this.#hardware.perform(node, effect, seq);
     this.lockstep?.afterStep(node, seq);
+    if (facts.length > 0) this.#stepFaults.afterStep(node, facts);
     this.#conclude();
   }
 

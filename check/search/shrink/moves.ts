@@ -23,16 +23,21 @@ interface Failing {
 
 /**
  * Returns a plan that fails like `original`: the recorded faults of the shortest such outage, or that outage if its record does not
- * repeat the failure. A plan without exactly one moving outage is returned as it is.
+ * repeat the failure. A nemesis of hosts is replaced by its faults too. Any other plan is returned as it is.
  *
  * @param isSpent - whether the runs for shrinking are used up; one more is made after that
  */
-export async function recordMoves(
+export async function recordMade(
   plan: FaultPlan,
   original: RunVerdict,
   run: (plan: FaultPlan) => Promise<RunVerdict>,
   isSpent: () => boolean,
 ): Promise<FaultPlan> {
+  if (original.tested?.steps !== undefined) {
+    const others = plan.faults.filter(({ kind }) => kind !== "nemesis");
+    const recorded = faultPlan([...others, ...(original.made ?? [])]);
+    return sameFailure(await run(recorded), original) ? recorded : plan;
+  }
   const [outage, second] = plan.faults.filter((fault) => fault.kind === "moving-outage");
   const moves = original.tested?.moves?.count;
   if (outage === undefined || second !== undefined || moves === undefined) return plan;

@@ -21,7 +21,7 @@ import {
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import { unlessAborted } from "../interruption.js";
-import { recordMoves } from "./moves.js";
+import { recordMade } from "./moves.js";
 import { shrinkStrikes } from "./strikes.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
@@ -185,7 +185,7 @@ export async function shrinkFailure(
     return withShortRun(failure, auditAt);
   }
   const nemesis = drawn.faults.find(({ kind }) => kind === "nemesis");
-  if (nemesis !== undefined && verdict.made !== undefined) {
+  if (nemesis !== undefined && verdict.made !== undefined && !verdict.tested?.steps) {
     const found = await shrinkStrikes(verdict, {
       run: (plan, until) => attempt({ ...task, plan, until }),
       runsMax: shrinkRunsMax ?? Infinity,
@@ -199,7 +199,7 @@ export async function shrinkFailure(
   }
   const runs = () => verdicts.size - 1;
   const isSpent = () => isOver() || runs() >= runsMax;
-  const recorded = await recordMoves(drawn, verdict, run, isSpent);
+  const recorded = await recordMade(drawn, verdict, run, isSpent);
   const recordedAt = verdicts.get(keyOf(recorded))?.first?.at ?? failedAt;
   const begun = hasPrograms && isEarly ? upTo(recorded, recordedAt) : recorded;
   if (isEarly && begun.faults.length > 1) {
@@ -233,7 +233,7 @@ export async function shrinkFailure(
   const endedAt = verdicts.get(keyOf(found.plan))?.at ?? failedAt;
   const plan = isEarly && found.runs > 0 ? upTo(found.plan, endedAt) : found.plan;
   const last = verdicts.get(keyOf(plan)) ?? (signal?.aborted === true ? verdict : await run(plan));
-  const before = recorded === drawn ? drawn : faultPlan(verdict.made ?? []);
+  const before = recorded === drawn || nemesis ? recorded : faultPlan(verdict.made ?? []);
   const shrunk = shrunkPlan(
     before,
     plan,

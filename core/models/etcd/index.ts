@@ -60,10 +60,13 @@ export {
   commitInStep,
   enterStep,
   isAtRest,
+  isIdleExpiry,
   isLevelWith,
+  isQuorumRead,
   leaveStep,
   nextEntry,
   proposeAgain,
+  readInStep,
   tickInStep,
 } from "./lockstep.js";
 export { etcd } from "./member.js";

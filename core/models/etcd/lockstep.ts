@@ -4,7 +4,7 @@
  */
 import type { Micros } from "../../kernel/index.js";
 import { append, type Entry, hasReady, lastIndex, type RaftId } from "../raft/index.js";
-import { applyEntry } from "./apply/index.js";
+import { applyData, applyEntry } from "./apply/index.js";
 import { runDueTasks } from "./due.js";
 import { endInPanic, settle } from "./member.js";
 import { beginSnapshot } from "./ready.js";
@@ -17,6 +17,7 @@ import {
   submit,
 } from "./server/index.js";
 import { type LogData, logDataBytes, sync, write } from "./storage/index.js";
+import { isNothingToExpire } from "./v2store/index.js";
 
 /** Whether Raft has nothing to do on a member, and it is not about to leave or to hand over. */
 export function isAtRest({ node, saving, stopping, stopsAt, transfer }: Running): boolean {
@@ -106,6 +107,26 @@ export function commitInStep(
   } catch (error) {
     endInPanic(state, error, out);
   }
+}
+
+/** Whether a proposal only looks for expired keys, and would find none. */
+export function isIdleExpiry({ stores: { v2 } }: Running, data: LogData): boolean {
+  return data.kind === "v2-sync" && isNothingToExpire(v2.expiry, v2.root, data.cutoff, data.spared);
+}
+
+export const isQuorumRead = (data: LogData): boolean =>
+  data.kind === "v2" && data.command.op === "get";
+
+/** Answers a quorum read of the member's own client. All members are level, so it needs no entry. */
+export function readInStep(
+  state: EtcdState,
+  run: Running,
+  data: LogData,
+  now: Micros,
+  out: EtcdOut,
+): void {
+  applyData(state, run, data, run.node.log.committed, now, out);
+  settle(state, run, now, out);
 }
 
 /** Notes the heartbeats that `group` would have exchanged, and looks at the member's deadlines. */

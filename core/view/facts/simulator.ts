@@ -49,7 +49,8 @@ export const SIMULATOR = {
     sentence: ({ text }) => `${text("driver")} of the rollout was killed`,
   },
   "fault.begin": {
-    about: "A fault began. If it was aimed at a step of a daemon, `after` describes that step",
+    about:
+      "A fault began. If it was aimed at a step of a host or a daemon, `after` describes that step",
     line: ({ data, names, text }) => {
       const fault = fieldsOf(data.fault);
       const kind = printable(textOf(fault, "kind"));

@@ -31,6 +31,14 @@ export function addTested(earlier: Tested, later: Tested): Tested {
     ...(later.moves && {
       moves: earlier.moves ? sum(earlier.moves, later.moves, ["runs", "count"]) : later.moves,
     }),
+    ...(later.steps && {
+      steps: merge(
+        earlier.steps ?? [],
+        later.steps,
+        ({ fact }) => fact,
+        (a, b) => sum(a, b, ["struck"]),
+      ),
+    }),
     programs: merge(earlier.programs, later.programs, ({ name }) => name, addPrograms),
     // By position, because two properties may have the same name.
     properties: merge(earlier.properties, later.properties, (_, i) => i, addProperties),

@@ -5,7 +5,7 @@ import { hasMovingOutage, requestedGlobs, wantedFaults } from "../../faults/inde
 import { type Fault, faultRow } from "../../scenario/index.js";
 import { type Run, Simulation } from "../../simulation/index.js";
 import type { RunOrigin } from "../run.js";
-import type { TestedFault } from "./tested.js";
+import type { TestedFault, TestedStep } from "./tested.js";
 
 /** Counts the faults of one run that find their target. A kill of a unit that doesn't run begins, but tests nothing. */
 export class FaultCounter {
@@ -31,10 +31,19 @@ export class FaultCounter {
       simulation.listen((host, kind, data) => this.#observe(simulation, host, kind, data));
   }
 
-  /** The faults that a moving outage has made. Those that have ended have their real duration. Among daemons alone, all that have begun. */
+  /** The faults that a moving outage or a nemesis has made. Those that have ended have their real duration. Among daemons alone, all that have begun. */
   get made(): Fault[] {
     if (this.#simulation instanceof DaemonWorld) return this.#simulation.faults.begun;
-    return [...this.#made.values()];
+    const waited = this.#simulation instanceof Simulation ? this.#simulation.stepFaults.made : null;
+    return [...this.#made.values()].map((fault) => waited?.get(fault.id) ?? fault);
+  }
+
+  /** The kinds of steps that a nemesis of hosts has seen. Null in a run without one. */
+  get steps(): readonly TestedStep[] | null {
+    const run = this.#simulation;
+    if (!(run instanceof Simulation) || run.plan.faults.every(({ kind }) => kind !== "nemesis"))
+      return null;
+    return [...run.stepFaults.strikes].map(([fact, struck]) => ({ fact, struck }));
   }
 
   get counts(): readonly TestedFault[] {
@@ -53,6 +62,8 @@ export class FaultCounter {
     const plannedIds = new Set(plan.faults.map(({ id }) => id));
     const made = this.made.filter(({ id }) => !plannedIds.has(id));
     for (const { kind } of made) want(kind, 1);
+    // Its faults count under their own kinds, and its work shows in `steps`.
+    if (this.#simulation instanceof Simulation) wanted.delete("nemesis");
     this.#noteUnits();
     return [...wanted].map(([kind, wanted]) => ({
       kind,

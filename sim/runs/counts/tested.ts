@@ -16,6 +16,8 @@ export interface Tested {
     /** The moves in all of them. */
     readonly count: number;
   };
+  /** The kinds of steps that hosts took while a nemesis aimed at them. Absent without one. */
+  readonly steps?: readonly TestedStep[];
   /** Each of the user's programs that has started. */
   readonly programs: readonly TestedProgram[];
   /** Each of the user's properties, in order. */
@@ -48,6 +50,14 @@ export interface Tested {
   readonly idleRuns?: number;
   /** Runs after which no unexpected harm has lasted. Absent if 0, as with the built-in client, which judges that itself. */
   readonly recoveries?: number;
+}
+
+/** A kind of step of hosts. */
+export interface TestedStep {
+  /** As in the key `when` of a fault, such as `lock.acquired`. */
+  readonly fact: string;
+  /** The faults that came right after such a step. */
+  readonly struck: number;
 }
 
 /** All copies of a daemon of yours. */

@@ -75,7 +75,7 @@ export interface RunVerdict {
   readonly points?: readonly NumberedPoint[];
   /** @internal When faults have struck calls of programs. */
   readonly strikes?: readonly Strike[];
-  /** @internal In a run that failed: the faults that a moving outage has made, or all that have begun among daemons alone. */
+  /** @internal In a run that failed: the faults that a moving outage or a nemesis has made, or all that have begun among daemons alone. */
   readonly made?: readonly Fault[];
   /** @internal What the built-in client has found in a first run or a short one. */
   readonly audit?: AuditResult;
@@ -231,7 +231,7 @@ export class JudgedRun {
     const { workload } = simulation.scenario;
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     const failed = summary === null ? findings.broken.length > 0 : summary.verdict === "violated";
-    const { made, moves } = this.#faults;
+    const { made, moves, steps } = this.#faults;
     const daemons = [...simulation.daemonWork].map(([program, hasWorked]) => ({
       program,
       worked: Number(hasWorked),
@@ -261,6 +261,7 @@ export class JudgedRun {
         runs: 1,
         faults: this.#faults.counts,
         ...(moves > 0 && { moves: { runs: 1, count: moves } }),
+        ...(steps && { steps }),
         programs: found.programs.counts,
         properties: watched?.monitor.tested ?? [],
         histories: whole && countHistory(whole, found.isHistoryDecided),

@@ -1,4 +1,4 @@
-/** The faults that only a cluster of daemons alone can have. `sim/daemons` carries them out. */
+/** The faults that are aimed at steps. `sim/daemons` carries them out for daemons alone, and `StepFaults` the nemesis for hosts. */
 import * as z from "zod";
 import { countSpan } from "../schema/fields.js";
 import { defineFault } from "./define.js";
@@ -41,7 +41,7 @@ function refuse({ kind }: { readonly kind: string }): never {
 /** Jepsen's name for the part of a test that makes faults. A check records those, and shrinks and reports them in its place. */
 export const nemesis = defineFault({
   kind: "nemesis",
-  about: "Many short faults of daemons, aimed at kinds of steps or at random times",
+  about: "Short faults that are aimed at each kind of step of hosts or daemons",
   on: CLUSTER,
   parameters: { draw: count("draw", "Number from which it draws its faults") },
   shrinks: [],

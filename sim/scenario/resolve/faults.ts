@@ -1,9 +1,16 @@
+import { FACT_KINDS } from "../../../core/view/index.js";
 import { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "../fault-kinds/index.js";
 import type { FaultSource } from "../scenario.js";
 import type { RawAllowance, RawBudget, RawFault } from "../schema/faults.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { FaultAllowance, FaultBudget } from "../spec/fault-budget.js";
-import { type Fault, type FaultPlan, faultPlan, NO_FAULTS } from "../spec/fault-plan.js";
+import {
+  type Fault,
+  type FaultPlan,
+  faultPlan,
+  NO_FAULTS,
+  type Trigger,
+} from "../spec/fault-plan.js";
 import { writeDuration } from "../values/quantity.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
@@ -65,9 +72,29 @@ export function resolvePlan(
     }
     const kind = resolveFault(source, [...path, i], fault, names);
     const aim = fault.aim !== undefined ? { aim: fault.aim } : {};
-    return { id, at: fault.at, duration: fault.for, ...aim, ...kind };
+    const when = resolveTrigger(source, [...path, i], fault, names);
+    return { id, at: fault.at, duration: fault.for, ...aim, ...(when && { when }), ...kind };
   });
   return faultPlan(faults);
+}
+
+function resolveTrigger(
+  source: SourceDocument,
+  path: Path,
+  { when: fact, wait, aim }: RawFault,
+  names: Names,
+): Trigger | null {
+  const refuse = (key: string, found: string, expected: string, advice: string): void =>
+    source.report([...path, key], "E_SCENARIO_VALUE", found, expected, advice, "key");
+  if (fact === undefined) {
+    if (wait !== undefined) refuse("wait", "wait without when", "both", "Add when, or use at.");
+    return null;
+  }
+  if (aim !== undefined) refuse("aim", "both aim and when", "one of them", "Remove one.");
+  const [kind = ""] = fact.split(" ");
+  if (!FACT_KINDS.includes(kind))
+    names.unknown([...path, "when"], "kind of fact", kind, FACT_KINDS);
+  return { fact, wait: wait ?? 0 };
 }
 
 function resolveFault(
@@ -113,6 +140,7 @@ function resolveBudget(
     keep: raw.keep,
     ...(raw.swarm ? { swarm: true } : {}),
     ...(raw.optional ? { optional: true } : {}),
+    ...(raw.except && { except: raw.except }),
     ...(raw.early > 0 ? { earlyPpm: raw.early } : {}),
     ...(raw.lasting > 0 ? { lastingPpm: raw.lasting } : {}),
     hostsAtOnce: raw.hosts_at_once ?? (raw.keep === "quorum" ? minority : names.hosts.length),
@@ -130,7 +158,7 @@ function resolveAllowances(
   return FAULT_ROWS.flatMap((row) => {
     const { kind } = row;
     const entry: RawAllowance | undefined = Reflect.get(raw, kind);
-    if (entry === undefined) return [];
+    if (entry === undefined || raw.except?.includes(kind)) return [];
     needService(source, [...path, kind], names, row.needs);
     const all = row.on.draw === undefined ? [] : present;
     const fields: Record<string, unknown> = {};

@@ -9,10 +9,11 @@ import {
   positiveDuration,
   positiveDurationSpan,
   share,
+  text,
   unionOf,
 } from "./fields.js";
 
-const when = {
+const timed = {
   id: z
     .int()
     .min(0)
@@ -29,6 +30,12 @@ const aimed = {
     .enum(AIMS)
     .optional()
     .describe("Affect this etcd member instead, if there is one when the fault begins"),
+  when: text
+    .optional()
+    .describe(
+      "Begin at the first such fact of the host from `at` on, such as lock.acquired or update.status FINALIZING",
+    ),
+  wait: duration.optional().describe("Time from that fact to the fault. Default: 0"),
 };
 
 /** Returns the keys of parameters with their schemas, for a plan or a budget. */
@@ -42,7 +49,7 @@ function keysOf(parameters: FaultRow<FaultKind>["parameters"], form: "plan" | "b
 }
 
 /** A fault of a plan, with the keys of its kind. */
-export type RawFault = z.output<z.ZodObject<typeof when & typeof aimed>> & {
+export type RawFault = z.output<z.ZodObject<typeof timed & typeof aimed>> & {
   readonly kind: string;
   readonly [key: string]: unknown;
 };
@@ -52,7 +59,7 @@ export const faultSchema = unionOf<RawFault>(
   "kind",
   FAULT_ROWS.map((row) =>
     keys({
-      ...when,
+      ...timed,
       kind: z.literal(row.kind).describe(row.about),
       ...row.on.keys,
       ...keysOf(row.on.parameters, "plan"),
@@ -123,6 +130,9 @@ export const budgetSchema = keys({
     .describe(
       "Probability that all faults of a seed begin soon after from, for a protocol that does its work at its start",
     ),
+  except: oneOrMore(z.enum(FAULT_ROWS.map(({ kind }) => kind)))
+    .optional()
+    .describe("Kinds of faults that no seed has, and that no nemesis or moving outage makes"),
   optional: z
     .boolean()
     .default(false)

@@ -54,6 +54,8 @@ export const PLAN_KEYS = [
   ...COMMON_KEYS,
   "id",
   "at",
+  "when",
+  "wait",
   "between",
   "isolate",
   "host",

@@ -58,6 +58,8 @@ export interface FaultBudget {
   readonly optional?: true | undefined;
   /** The servers that a check has found to replicate. Most seeds have an outage that moves among them, in place of the allowances. */
   readonly peers?: readonly number[] | undefined;
+  /** Kinds that no nemesis or moving outage may make. They have no allowance either. */
+  readonly except?: readonly FaultKind["kind"][] | undefined;
   /** Probability that a crash, pause, killed process or partition lasts until the run is over. Default: 0. */
   readonly lastingPpm?: number | undefined;
   /** Probability that all faults of a seed begin soon after `from`. Default: 0. */

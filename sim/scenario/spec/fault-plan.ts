@@ -20,7 +20,20 @@ export type Fault = FaultKind & {
    * most a quarter of its duration; then it takes the host.
    */
   readonly aim?: Aim | undefined;
+  /** For the same kinds: the fault waits from `at` on for a step of its host, and lasts `duration` from then. */
+  readonly when?: Trigger | undefined;
 };
+
+/** The step that a fault waits for. */
+export interface Trigger {
+  /** A kind of fact that the step reports, alone or with its state: `lock.acquired`, `update.status FINALIZING`. */
+  readonly fact: string;
+  /** From the step to the fault, in µs. */
+  readonly wait: Micros;
+}
+
+/** Whether a fault begins at its `at`. Any other only begins to wait then, which must leave the run as it is. */
+export const isTimed = ({ kind, when }: Fault): boolean => kind !== "nemesis" && when === undefined;
 
 /** Whether the fault finds its host when it begins, so that it may be any. */
 export function isAimed(fault: Fault): boolean {

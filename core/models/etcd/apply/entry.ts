@@ -103,7 +103,8 @@ function beginTerm(state: EtcdState, run: Running, now: Micros, out: EtcdOut): v
   setClusterVersion(state, run, now, out);
 }
 
-function applyData(
+/** Applies what a client or a member has proposed. */
+export function applyData(
   state: EtcdState,
   run: Running,
   data: LogData,

@@ -97,6 +97,17 @@ export function spareKeys(
   for (const deadline of others) push(expiry.heap, deadline);
 }
 
+/** Whether `spareKeys` and an expiry with this cutoff would both change nothing. */
+export function isNothingToExpire(
+  expiry: V2Expiry,
+  root: V2TreeNode,
+  cutoff: Micros,
+  spared: SparedKeys = NONE,
+): boolean {
+  const mayUnpark = expiry.hasParked === true && lastSpared.get(expiry) !== spared;
+  return !mayUnpark && firstToExpire(expiry, root, cutoff) === null;
+}
+
 function unpark(expiry: V2Expiry, root: V2TreeNode, cutoff: Micros, spared: SparedKeys): void {
   const woken = expiry.heap.filter(
     ({ at, key, seq }) => at === PARKED && spared.get(key)?.until !== null && expiry.live.has(seq),

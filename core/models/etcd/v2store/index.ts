@@ -13,7 +13,7 @@
  * the normal form that `parseV2Request` returns.
  */
 
-export { type SparedKey, type SparedKeys, spareKeys } from "./expiry.js";
+export { isNothingToExpire, type SparedKey, type SparedKeys, spareKeys } from "./expiry.js";
 export { applyV2Command, parseV2Request, type V2Command } from "./request.js";
 export { imageOfV2, restoreV2, type V2Image, v2Digest } from "./snapshot.js";
 export {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { cluster } from "./cluster.js";
+import type { ClusterOptions } from "./options.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -30,6 +31,19 @@ test("without etcd only the programs have hosts, and each default fault strikes"
     "lose-replies",
     "stall-syncs",
   ]);
+});
+
+test("hosts have an OS only if something may use it", () => {
+  const hasOs = ({ scenario }: typeof ticking) =>
+    scenario.hosts.every(({ onlyUnit }) => onlyUnit === undefined);
+  const file = join(folder, "ticks.mjs");
+  const withOptions = (options: ClusterOptions) => cluster(options).program("app.service", file);
+  expect(hasOs(ticking)).toBe(false);
+  expect(hasOs(withOptions({ etcd: false, duration: "20s", faults: "none" }))).toBe(false);
+  expect(hasOs(withOptions({}))).toBe(true);
+  expect(hasOs(withOptions({ etcd: false, reboot: { strategy: "off" } }))).toBe(true);
+  expect(hasOs(ticking.at("10s", "reboot app-1"))).toBe(true);
+  expect(hasOs(ticking.program("native.service", "/bin/sleep"))).toBe(true);
 });
 
 test.each([

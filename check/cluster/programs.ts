@@ -6,12 +6,15 @@ import type { Micros } from "../../core/kernel/index.js";
 import {
   isExecutable,
   isGoProgram,
+  ONLY_UNIT_HEAD,
   type PluginSpec,
   plainHost,
   quoted,
   troubledTime,
   writeDuration,
 } from "../../sim/scenario/index.js";
+import type { Additions } from "./additions.js";
+import type { ClusterOptions } from "./options.js";
 
 /** How a program runs. */
 export interface ProgramOptions {
@@ -197,19 +200,57 @@ export function dropInsOf(
 /** The name by which a scenario means the hosts of a program. */
 export const groupOf = ({ unit, host }: Program): string => host ?? unit.replace(/\.service$/, "");
 
-/** Returns the groups of hosts that run programs, as a scenario file has them. */
+/** The options that need no OS. Any other, such as `update` or `timeline`, may refer to one. */
+const OPTIONS_WITHOUT_OS: ReadonlySet<string> = new Set<keyof ClusterOptions>([
+  "accept",
+  "date",
+  "duration",
+  "etcd",
+  "faults",
+  "file_system",
+  "name",
+  "network",
+]);
+
+/** Whether a cluster has only programs for Node, and nothing that would use the OS of their hosts. */
+export function hasOnlyNodePrograms(options: ClusterOptions, additions: Additions): boolean {
+  const { programs, timeline, procfile, workload, rollout, cloudConfigs } = additions;
+  const isPlainNode = ({ path, engine, nextPath, spec }: Program): boolean =>
+    (engine ?? nextPath ?? spec) === undefined && !isGoProgram(path);
+  return (
+    options.etcd === false &&
+    Object.entries(options).every(
+      ([key, value]) => value === undefined || OPTIONS_WITHOUT_OS.has(key),
+    ) &&
+    (procfile ?? workload ?? rollout ?? cloudConfigs) === undefined &&
+    timeline.length === 0 &&
+    programs.every(isPlainNode)
+  );
+}
+
+/**
+ * Returns the groups of hosts that run programs, as a scenario file has them.
+ *
+ * @param isMinimal - whether each host boots straight into its program, because booting an OS costs more than many programs do
+ */
 export function programGroups(
   programs: readonly Program[],
   files: readonly string[],
+  isMinimal = false,
 ): Readonly<Record<string, unknown>>[] {
   return programs.map((program, i) => {
     const start = program.isAdded ? {} : { command: "start" };
-    const units = [{ name: program.unit, ...start, content: unitText(program, files) }];
+    const content = unitText(program, files);
+    const units = [{ name: program.unit, ...start, content }];
+    const image = isMinimal && {
+      cloud_config: undefined,
+      only_unit: { name: program.unit, content: ONLY_UNIT_HEAD + content },
+    };
     const names =
       program.host === undefined
         ? { group: groupOf(program), count: program.copies ?? 3 }
         : { name: program.host };
-    return { ...names, ...plainHost(i, units) };
+    return { ...names, ...plainHost(i, units), ...image };
   });
 }
 

@@ -46,6 +46,7 @@ import {
   engineOf,
   filesOf,
   groupOf,
+  hasOnlyNodePrograms,
   type Program,
   pathOf,
   programGroups,
@@ -267,9 +268,10 @@ function refusal(
 function rawOf(
   changes: Omit<ClusterOptions, "scenario">,
   base: ScenarioFile | null,
-  { programs, units, cloudConfigs, daemons = [] }: Additions,
+  additions: Additions,
   files: readonly string[],
 ): Settings {
+  const { programs, units, cloudConfigs, daemons = [] } = additions;
   const { hosts, butane, ...others } = changes;
   const given = Object.fromEntries(
     Object.entries(others).filter(([, value]) => value !== undefined),
@@ -310,7 +312,7 @@ function rawOf(
         }),
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
-      ...programGroups(programs, files),
+      ...programGroups(programs, files, hasOnlyNodePrograms(changes, additions)),
       ...daemonGroups(daemons, changes.etcd === false ? [] : membersOf(count), needsOs),
     ],
     cloud_config:

@@ -27,9 +27,12 @@ export function writeDaemonUnit({ program, args, environment, restart }: DaemonU
   ].join("\n");
 }
 
-/** The same for a minimal image, which has none of the usual targets. */
-export const writeOnlyUnit = (unit: DaemonUnit): string =>
-  `[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=shutdown.target\n${writeDaemonUnit(unit)}`;
+/** Begins the unit of a minimal image, which has none of the usual targets. */
+export const ONLY_UNIT_HEAD =
+  "[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=shutdown.target\n";
+
+/** The text of a daemon's unit in a minimal image. */
+export const writeOnlyUnit = (unit: DaemonUnit): string => ONLY_UNIT_HEAD + writeDaemonUnit(unit);
 
 /** Null unless `writeOnlyUnit` writes exactly this text. */
 export function readOnlyUnit(text: string): DaemonUnit | null {

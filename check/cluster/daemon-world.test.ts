@@ -6,7 +6,7 @@ import { DaemonWorld } from "../../sim/daemons/index.js";
 import { writeFaultPlan } from "../../sim/faults/index.js";
 import { createSimulation, runHeader, simulateHosts } from "../../sim/runs/index.js";
 import { DEEDS, type FaultPlan, faultPlan, parseFaultPlan } from "../../sim/scenario/index.js";
-import { cluster, type Settings } from "./index.js";
+import { type Cluster, cluster, type Settings } from "./index.js";
 
 const SECOND = 1_000_000;
 
@@ -122,6 +122,42 @@ describe("hosts without an OS agree with whole hosts", () => {
     delay: seconds * SECOND,
   });
 
+  function expectAgreement(own: Cluster): void {
+    const [bare, whole] = [createSimulation, simulateHosts].map((create) => {
+      const facts: unknown[] = [];
+      const run = create(
+        { scenario: own.scenario, seed: 1 },
+        {
+          record: ({ kind, data }) =>
+            void (/^host\.(?!daemon-stepped)/.test(kind) && facts.push([kind, data])),
+        },
+      );
+      run.advance(9 * SECOND);
+      return { isBare: run instanceof DaemonWorld, facts, starts: starts.splice(0) };
+    });
+    expect(bare).toEqual({ ...whole, isBare: true });
+  }
+
+  test.each<[string, ...string[]]>([
+    ["reboot puppet-1"],
+    ["power-off puppet-1", "power-on puppet-1"],
+    ["power-off puppet-1", "reboot puppet-1", "start puppet.service on puppet-1"],
+    ["terminate puppet-1", "power-on puppet-1"],
+    ["restart puppet.service on puppet-1"],
+    ["start puppet.service on puppet-1", "mark here"],
+    ["stop puppet.service on puppet-1", "start puppet.service on puppet-1"],
+    ["stop puppet.service on puppet-1", "reboot puppet-1"],
+  ])("on the actions %s, %s", (...actions) => {
+    const request: Effects = [{ kind: "store", value: 1 }];
+    const requests = [{ at: "2s", to: "puppet-1", request }];
+    let own = cluster({ etcd: false, duration: "9s", faults: "none" }).daemon(watched, {
+      copies: 1,
+      requests,
+    });
+    for (const [i, action] of actions.entries()) own = own.at(`${3 + i}s`, action);
+    expectAgreement(own);
+  });
+
   test.each<[string, object[], Settings[], ("always" | "on-failure" | "no")?]>([
     [
       "timers",
@@ -159,25 +195,33 @@ describe("hosts without an OS agree with whole hosts", () => {
       watched,
       options,
     );
-    const [bare, whole] = [createSimulation, simulateHosts].map((create) => {
-      const facts: unknown[] = [];
-      const run = create(
-        { scenario: own.scenario, seed: 1 },
-        {
-          record: ({ kind, data }) =>
-            void (/^host\.(?!daemon-stepped)/.test(kind) && facts.push([kind, data])),
-        },
-      );
-      run.advance(9 * SECOND);
-      return { isBare: run instanceof DaemonWorld, facts, starts: starts.splice(0) };
-    });
-    expect(bare).toEqual({ ...whole, isBare: true });
+    expectAgreement(own);
   });
 });
 
-test("an action other than a request gets whole hosts, and faults that those can have", () => {
-  const text = String(cluster({ etcd: false }).daemon(counter).at("3s", "reboot counter-1"));
-  expect([text.includes("crash-at-sync"), text.includes("nemesis")]).toEqual([true, false]);
+test.each([
+  ["reboot counter-1", true],
+  ["restart other.service on counter-1", false],
+])("with the action %s, faults are aimed at steps: %s", (action, isAimed) => {
+  const text = String(cluster({ etcd: false }).daemon(counter).at("3s", action));
+  expect([text.includes("nemesis"), text.includes("crash-at-sync")]).toEqual([isAimed, !isAimed]);
+});
+
+test("a partition of the timeline lasts until it is healed", () => {
+  const { scenario } = cluster({ etcd: false, faults: "none" })
+    .daemon(counter)
+    .at("3s", "partition counter-1")
+    .at("5s", "heal");
+  const world = createSimulation({ scenario, seed: 1 }) as DaemonWorld;
+  const cuts = [2, 4, 6].map((seconds) => {
+    world.advance(seconds * SECOND);
+    return [world.network.isCut(0, 1), world.network.isCut(1, 2)];
+  });
+  expect(cuts).toEqual([
+    [false, false],
+    [true, false],
+    [false, false],
+  ]);
 });
 
 test("a state that stops being plain data late in a run is found", async () => {

@@ -67,7 +67,7 @@ export { type ProgramCommand, programCommandOf } from "./program-command.js";
 export { sourceOf } from "./programs.js";
 export { receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
 export { engineOf } from "./real-containers.js";
-export { rebootCauseOf } from "./reboot-reason.js";
+export { REBOOT_REASONS, rebootCauseOf } from "./reboot-reason.js";
 export { serviceOfContainer } from "./services.js";
 export type {
   Daemon,

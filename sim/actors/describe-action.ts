@@ -2,7 +2,10 @@ import { type Action, holdsNodes } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 
 /** Returns the action for the log, with node names instead of indexes. */
-export function describeAction(action: Action, world: World): Record<string, unknown> {
+export function describeAction(
+  action: Action,
+  world: Pick<World, "name">,
+): Record<string, unknown> {
   const { kind, ...rest } = action;
   const named = Object.entries(rest).map(([key, value]): [string, unknown] => {
     if (!holdsNodes(action, key) || value === null) return [key, value];

@@ -11,6 +11,7 @@
  */
 
 export { Clients } from "./clients.js";
+export { describeAction } from "./describe-action.js";
 export type { Drivers } from "./drivers.js";
 export { Kubernetes, type NewPod } from "./kubernetes.js";
 export { NodeOperator } from "./node-operator.js";

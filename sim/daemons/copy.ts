@@ -60,7 +60,9 @@ export class Copy {
   kills = 0;
   /** Whether its process starts when the last kill ends. */
   awaitsStart = false;
-  isRebooting = false;
+  /** Why its process is being stopped; null if it is not. */
+  job: "stop" | "restart" | "reboot" | null = null;
+  isSwitchedOff = false;
   /** What has waited for the end of a pause. */
   deferred: (() => void)[] = [];
   /** The durable value. */

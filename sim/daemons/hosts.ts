@@ -43,7 +43,7 @@ export class DaemonHosts {
   }
 
   powerOn(copy: Copy): void {
-    if (copy.power !== "off" || copy.outages > 0) return;
+    if (copy.power !== "off" || copy.outages > 0 || copy.isSwitchedOff) return;
     copy.power = "booting";
     const { boot, osVersion: version } = copy.place.host;
     this.#world.later(copy, drawSpan(this.#random, boot), () => {
@@ -66,8 +66,8 @@ export class DaemonHosts {
   kill(copy: Copy): void {
     copy.kills++;
     if (copy.process === null) return;
+    copy.awaitsStart = copy.job === null && copy.place.restart !== "no";
     this.#end(copy, "signal", -1);
-    copy.awaitsStart = copy.power === "up" && copy.place.restart !== "no";
   }
 
   release(copy: Copy): void {
@@ -78,17 +78,43 @@ export class DaemonHosts {
 
   exit(copy: Copy, code: number, cause: number): void {
     if (copy.process === null) return;
-    const { restart } = copy.place;
+    const restart = copy.job === null ? copy.place.restart : "no";
     this.#end(copy, code === 0 ? "success" : "exit-code", cause);
-    if (copy.power === "up" && (restart === "always" || (restart === "on-failure" && code !== 0)))
+    if (restart === "always" || (restart === "on-failure" && code !== 0))
       this.#world.later(copy, RESTART_DELAY, () => this.#start(copy, cause));
   }
 
   /** Stops the process in order, and boots again. */
   reboot(copy: Copy, reason: string, cause: number): void {
-    if (copy.process === null || copy.isRebooting) return;
-    copy.isRebooting = true;
+    if (copy.power !== "up" || copy.job === "reboot") return;
     this.#world.report(copy, { kind: "host.rebooting", reason }, cause);
+    if (copy.process === null) this.#bootAgain(copy);
+    else this.#beginJob(copy, "reboot", cause);
+  }
+
+  /** `systemctl stop`. */
+  stop(copy: Copy): void {
+    if (copy.process === null) this.#cancelStart(copy);
+    else this.#beginJob(copy, "stop", -1);
+  }
+
+  /** `systemctl start`. */
+  start(copy: Copy): void {
+    if (copy.job === "stop") copy.job = "restart";
+    if (copy.process !== null) return;
+    this.#cancelStart(copy);
+    this.#start(copy, -1);
+  }
+
+  #cancelStart(copy: Copy): void {
+    copy.awaitsStart = false;
+    copy.life++;
+  }
+
+  #beginJob(copy: Copy, job: Copy["job"], cause: number): void {
+    const isStopping = copy.job !== null;
+    copy.job = job;
+    if (isStopping) return;
     if (!copy.daemon.catches?.includes("SIGTERM")) {
       this.#end(copy, "success", cause);
       return;
@@ -133,14 +159,20 @@ export class DaemonHosts {
     this.#dropProcess(copy, pending && nextBetween(this.#random, 0, pending), ended);
     if (result === "success") this.#reportUnit(copy, "inactive", "dead", result, ended);
     else this.#reportUnit(copy, "failed", "failed", result, ended);
-    if (!copy.isRebooting) return;
+    const { job } = copy;
+    copy.job = null;
+    if (job === "restart") this.#world.later(copy, 0, () => this.#start(copy, ended));
+    else if (job === "reboot") this.#bootAgain(copy);
+  }
+
+  #bootAgain(copy: Copy): void {
     this.#goDown(copy, "reboot", 0);
     this.powerOn(copy);
   }
 
   #goDown(copy: Copy, reason: string, surviving: number): void {
     copy.power = "off";
-    copy.isRebooting = false;
+    copy.job = null;
     copy.awaitsStart = false;
     copy.diskFreeAt = 0;
     this.#dropProcess(copy, surviving, this.#world.report(copy, { kind: "host.down", reason }, -1));

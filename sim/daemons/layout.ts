@@ -1,6 +1,7 @@
 import type { AnyDaemon } from "../../core/host/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
 import {
+  type Action,
   type DaemonUnit,
   type FaultPlan,
   faultRow,
@@ -50,6 +51,19 @@ const KNOWN_KEYS: ReadonlySet<string> = new Set<keyof Scenario>([
   "withoutEtcd",
 ]);
 
+/** What a `DaemonWorld` follows of a timeline, and of systemctl. */
+const ACTIONS: readonly Action["kind"][] = [
+  "request",
+  "mark",
+  "partition",
+  "heal",
+  "power-off",
+  "power-on",
+  "terminate",
+  "reboot",
+];
+const VERBS: readonly string[] = ["start", "stop", "restart"];
+
 const layouts = new WeakMap<Scenario, Layout | null>();
 
 /** Null if the scenario has anything that needs the model of a whole host. Its faults do not count. */
@@ -65,11 +79,17 @@ function readLayout(scenario: Scenario): Layout | null {
     value == null || (Array.isArray(value) && value.length === 0);
   const isPlain =
     Object.entries(scenario).every(([key, value]) => KNOWN_KEYS.has(key) || isEmpty(value)) &&
-    scenario.timeline.every(({ action }) => action.kind === "request") &&
     scenario.releases.every(({ defects }) => defects.length === 0);
   const places = scenario.hosts.flatMap((host) => placeOf(host) ?? []);
   if (!isPlain || places.length < scenario.hosts.length) return null;
+  if (scenario.timeline.some(({ action }) => needsOs(action, places))) return null;
   return { places, nodes: new Map(places.map(({ host }) => [host.name, host.index])) };
+}
+
+function needsOs(action: Action, places: readonly Place[]): boolean {
+  if (action.kind !== "systemctl") return !ACTIONS.includes(action.kind);
+  const isOwnUnit = action.hosts.every((node) => places[node]?.unit === action.unit);
+  return !isOwnUnit || !VERBS.includes(action.verb);
 }
 
 function placeOf(host: HostSpec): Place | null {

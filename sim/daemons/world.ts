@@ -39,6 +39,7 @@ import {
   linkModels,
   Network,
 } from "../world/index.js";
+import { DaemonOperator } from "./actions.js";
 import { Copy, type Letter, type Process, type Timer } from "./copy.js";
 import { DaemonFaults, type FaultyWorld } from "./faults.js";
 import { DaemonHosts, type HostWorld } from "./hosts.js";
@@ -78,6 +79,10 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
   readonly daemonWork = new Map<string, boolean>();
   events = 0;
   isStopped = false;
+  /** Called after each step, before its effects. */
+  onStep:
+    | ((copy: Copy, facts: readonly DaemonFact[], effects: readonly AnyEffect[]) => void)
+    | null = null;
 
   readonly #layout: Layout;
   readonly #agenda = new Agenda(AGENDA_CAPACITY);
@@ -115,8 +120,11 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
     this.#lives = new DaemonHosts(this, seed);
     this.#invariants = new DaemonInvariants(this);
     this.faults = new DaemonFaults(this, plan);
-    for (const { at, action } of scenario.timeline)
+    const operator = new DaemonOperator(this, this.#lives);
+    for (const { at, action } of scenario.timeline) {
       if (action.kind === "request") this.#request(at, action);
+      else this.schedule(at, () => operator.perform(action));
+    }
     this.schedule(0, () => {
       for (const copy of this.hosts) this.#lives.powerOn(copy);
     });
@@ -287,6 +295,7 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
     const effects: AnyEffect[] = [];
     this.events++;
     copy.daemon.step(process.state, stimulus, copy.clock.read(at), { facts, effects });
+    this.onStep?.(copy, facts, effects);
     for (const fact of facts) {
       if (fact.kind !== "host.daemon-stepped") this.report(copy, fact, seq);
       else if (!this.isLogged) journal.skip();
@@ -308,7 +317,8 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
     // These come last, so that a step can store a value and then exit.
     for (const effect of effects) {
       if (effect.kind === "exit") this.#lives.exit(copy, effect.code, seq);
-      else if (effect.kind === "reboot") this.#lives.reboot(copy, effect.reason, seq);
+      else if (effect.kind === "reboot" && copy.process !== null)
+        this.#lives.reboot(copy, effect.reason, seq);
     }
     beginFault?.();
     const storm = this.#storm.add(1, at);

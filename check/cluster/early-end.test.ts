@@ -12,7 +12,7 @@ const idle = defineDaemon<null, never, never, number>({
 const alone = cluster({ etcd: false }).daemon(idle);
 
 test("the first seeds and each eighth one run to their end", () => {
-  const ends = [0, 99, 104, 105].map((position) => earlyEndOf(alone.subject(), position));
+  const ends = [0, 19, 24, 25].map((position) => earlyEndOf(alone.subject(), position));
   expect(ends).toEqual([null, null, null, 43 * SECOND]);
 });
 

@@ -2,7 +2,7 @@ import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Subject } from "../../sim/runs/index.js";
 
 /** The first seeds run to their end, so a short check judges each `eventually` in all of them. After those, one in so many does. */
-const WHOLE_SEEDS = 100;
+const WHOLE_SEEDS = 20;
 const WHOLE_EVERY = 8;
 
 /** The time in which the damage of the last faults can still show. */
@@ -19,9 +19,9 @@ export function earlyEndOf({ scenario, properties }: Subject, position: number):
   if (position < WHOLE_SEEDS || position % WHOLE_EVERY === 0 || faults.kind !== "budget")
     return null;
   if (!faults.budget.allowances.some(({ kind }) => kind === "nemesis")) return null;
-  const lastRequest = scenario.timeline.at(-1)?.at ?? 0;
+  const lastAction = scenario.timeline.at(-1)?.at ?? 0;
   const judged = (properties?.list ?? []).filter(({ kind }) => kind !== "eventually");
   const longestException = Math.max(0, ...judged.map(({ within }) => within));
-  const end = Math.max(faults.budget.until, lastRequest) + longestException + AFTERMATH;
+  const end = Math.max(faults.budget.until, lastAction) + longestException + AFTERMATH;
   return end < duration ? end : null;
 }

@@ -104,7 +104,6 @@ export class Nemesis {
     this.from = at;
     this.until = at + duration;
     this.#places = places;
-    this.#random = random;
     this.#newId = newId;
     this.#salt = nextBelow(random, 2 ** 30);
     const way = pick(random, WAYS);
@@ -115,6 +114,8 @@ export class Nemesis {
     this.#period = drawScaled(random, { low: SECOND, high: 12 * SECOND });
     this.#restraint = pick(random, [1, 2, 8]);
     this.#stretch = pick(random, [1, 2, 4]);
+    // With another start, the same sites are sensitive, but all else is drawn anew. Shrinking looks for a simpler failure that way.
+    this.#random = at === 0 ? random : createGenerator(draw, `nemesis ${at}`);
     if (way === "storm") this.#drawStorm();
     else if (way === "slow") this.#drawNoise(0, 0, nextBelow(random, 300 * MILLISECOND));
     // Clock steps do not disturb a protocol that uses only timers, so any seed may have them.

@@ -18,10 +18,14 @@ const failure = (made: readonly Fault[]): RunVerdict => ({
   made,
 });
 
-/** @param verdictFor - takes the faults of a plan, other than a nemesis */
-async function shrunkIds(verdictFor: (faults: readonly Fault[]) => RunVerdict) {
+/** @param verdictFor - takes the faults of a plan, with those that a nemesis makes in its place */
+async function shrunkIds(
+  verdictFor: (faults: readonly Fault[]) => RunVerdict,
+  ofNemesis: readonly Fault[] = [],
+) {
   const { shrunk } = await shrinkStrikes(failure(pauses), {
-    run: async ({ faults }) => verdictFor(faults.filter(({ kind }) => kind !== "nemesis")),
+    run: async ({ faults }) =>
+      verdictFor(faults.flatMap((fault) => (fault.kind === "nemesis" ? ofNemesis : fault))),
     runsMax: Infinity,
     isOver: () => false,
     onSmaller: undefined,
@@ -48,4 +52,14 @@ test("a fault that strikes in the calm time is no smaller cause, because a corre
     return hasBoth(faults) ? failure(faults) : verdictOf(1, null);
   });
   expect(found.ids).toEqual([3, 8]);
+});
+
+test("a failure that needs all its faults gives way to another one, although that has more at first", async () => {
+  const others = [...pauses, ...pauses].map((fault, i) => ({ ...fault, id: 100 + i }));
+  const found = await shrunkIds((faults) => {
+    const has = (id: number): boolean => faults.some((fault) => fault.id === id);
+    const fails = pauses.every(({ id }) => has(id)) || (has(103) && has(108));
+    return fails ? failure(faults) : { ...verdictOf(1, null), events: 1_000 };
+  }, others);
+  expect(found).toEqual({ ids: [103, 108], isMinimal: true });
 });

@@ -2,6 +2,9 @@
  * Shrinks the faults that a nemesis has made. There are dozens, and dropping one changes all that follows it, such as who leads. So
  * plain delta debugging soon gets stuck. This search tries many smaller plans in which the later faults float: each waits for its
  * kind of step on any host. A plan that fails is recorded again, with the hosts and times at which its faults have struck.
+ *
+ * Some failures need many faults that only set the timing. So a descent that is stuck with many begins again at another failure of
+ * the same kind, which the nemesis of the seed finds much sooner than the search did.
  */
 import {
   chance,
@@ -28,9 +31,16 @@ const STEPS_MAX = 500_000;
 const POLISH_STEPS_MAX = 150_000;
 const STEPS_OF_RUN = 100;
 
-/** With so few faults, the search gives up after so many runs for each but the first without a smaller plan. */
+/** A descent ends after so many steps and runs in which it has not dropped a fifth of its faults. */
+const PATIENCE = { steps: 60_000, runs: 20 } as const;
+
+/** With so few faults, it also ends after so many runs for each but the first. */
 const FEW = 3;
-const PATIENCE = 100;
+const RUNS_PER_FAULT = 50;
+
+/** With more faults at its end, another descent begins, after a search of at most so many steps. */
+const ENOUGH = 4;
+const RESTART_STEPS = 50_000;
 
 /** More faults are not simplified, and any other failure is likely to have fewer. */
 const MANY = 8;
@@ -75,6 +85,8 @@ export async function shrinkStrikes(
 
 class Search {
   best: Failing;
+  /** That of the present descent. */
+  #current: Failing;
   runs = 0;
   #steps = 0;
 
@@ -83,16 +95,21 @@ class Search {
     private readonly options: StrikeOptions,
   ) {
     this.best = recorded(original);
+    this.#current = this.best;
   }
 
   #isSpent(stepsMax: number): boolean {
     return this.#steps >= stepsMax || this.runs >= this.options.runsMax || this.options.isOver();
   }
 
-  /** Runs a plan, and keeps what has struck if it fails with no more faults. Returns whether it does. */
-  async #attempt(faults: readonly Fault[]): Promise<boolean> {
+  /** Runs a plan, and keeps what has struck if it fails with at most so many faults. Returns whether it does. */
+  async #attempt(
+    faults: readonly Fault[],
+    faultsMax = this.#current.faults.length,
+  ): Promise<boolean> {
     const { original, options, best } = this;
-    const wait = failedAt(best.verdict) - (best.faults.at(-1)?.at ?? 0) + SLACK;
+    const current = this.#current;
+    const wait = failedAt(current.verdict) - (current.faults.at(-1)?.at ?? 0) + SLACK;
     const lastStarts = faults.map(
       ({ kind, at, duration }) => at + (kind === "nemesis" ? duration - SLACK / 2 : 0),
     );
@@ -104,8 +121,9 @@ class Search {
     if (!sameFailure(verdict, original)) return false;
     const found = recorded(verdict);
     if (found.faults.some(({ at, duration }) => at + duration > options.calmFrom)) return false;
-    if (found.faults.length > best.faults.length) return false;
-    this.best = found;
+    if (found.faults.length > faultsMax) return false;
+    this.#current = found;
+    if (found.faults.length <= best.faults.length) this.best = found;
     if (found.faults.length < best.faults.length)
       options.onSmaller?.(faultPlan(found.faults), this.runs);
     return true;
@@ -114,20 +132,39 @@ class Search {
   async dropMany(): Promise<void> {
     const random = createGenerator(this.original.seed, "shrinking");
     if (this.best.faults.length === 0 || (await this.#attempt([]))) return;
-    for (let misses = 0; !this.#isSpent(STEPS_MAX); misses++) {
-      const { faults } = this.best;
-      if (faults.length <= FEW && misses >= PATIENCE * (faults.length - 1)) return;
-      if (await this.#attempt(this.#drawPlan(random, faults))) misses = 0;
+    await this.#descend(random);
+    while (this.best.faults.length > ENOUGH && !this.#isSpent(STEPS_MAX)) {
+      await this.#restart(random);
+      await this.#descend(random);
+    }
+    this.#current = this.best;
+  }
+
+  async #descend(random: Generator): Promise<void> {
+    let gain = { faults: Infinity, runs: 0, steps: 0 };
+    while (!this.#isSpent(STEPS_MAX)) {
+      const { faults } = this.#current;
+      if (5 * faults.length <= 4 * gain.faults)
+        gain = { faults: faults.length, runs: this.runs, steps: this.#steps };
+      const misses = this.runs - gain.runs;
+      if (this.#steps - gain.steps >= PATIENCE.steps && misses >= PATIENCE.runs) return;
+      if (faults.length <= FEW && misses >= RUNS_PER_FAULT * (faults.length - 1)) return;
+      const isEnding =
+        faults.length > FEW && chance(random, faults.length > MANY ? 600_000 : 250_000);
+      await this.#attempt(
+        isEnding
+          ? drawEnding(random, faults)
+          : this.#sometimesLonger(random, drawSmaller(random, faults)),
+      );
     }
   }
 
-  /** With many faults, short runs that begin afresh are more likely to help than long ones with a small change. */
-  #drawPlan(random: Generator, faults: readonly Fault[]): readonly Fault[] {
-    const [isFew, isMany] = [faults.length <= FEW, faults.length > MANY];
-    if (!isFew && chance(random, 250_000))
-      return [drawShorter(random, this.options.nemesis, isMany)];
-    if (!isFew && chance(random, isMany ? 750_000 : 250_000)) return drawEnding(random, faults);
-    return this.#sometimesLonger(random, drawSmaller(random, faults));
+  /** Goes on from another run with the same failure and any number of faults, or else from the best plan. */
+  async #restart(random: Generator): Promise<void> {
+    const stepsMax = Math.min(STEPS_MAX, this.#steps + RESTART_STEPS);
+    this.#current = this.best;
+    while (!this.#isSpent(stepsMax))
+      if (await this.#attempt([drawShorter(random, this.options.nemesis)], Infinity)) return;
   }
 
   /** One long fault often does the work of several short ones. `polish` shortens it again. */
@@ -179,23 +216,13 @@ function recorded(verdict: RunVerdict): Failing {
   return { faults, verdict };
 }
 
-/**
- * The same nemesis has the same sensitive sites, which have just found the mistake. In a shorter time it makes fewer faults.
- *
- * @param mayDiffer - whether it may draw other sites
- */
-function drawShorter(random: Generator, own: Fault, mayDiffer: boolean): Fault {
-  const isOther = mayDiffer && own.kind === "nemesis" && chance(random, 600_000);
-  const nemesis = isOther ? { ...own, draw: nextBelow(random, 1_000_000) } : own;
-  const at = nemesis.at + nextBelow(random, Math.ceil(nemesis.duration / 16));
+/** The same nemesis has the same sensitive sites, which have just found the mistake. From another start it strikes at other visits, and in a shorter time less often. */
+function drawShorter(random: Generator, own: Fault): Fault {
+  const isOther = own.kind === "nemesis" && chance(random, 250_000);
   return {
-    ...nemesis,
-    at,
-    duration: nextBetween(
-      random,
-      Math.ceil(nemesis.duration / 10),
-      Math.ceil(nemesis.duration / 3),
-    ),
+    ...(isOther ? { ...own, draw: nextBelow(random, 1_000_000) } : own),
+    at: own.at + nextBelow(random, Math.ceil(own.duration / 16)),
+    duration: nextBetween(random, Math.ceil(own.duration / 8), Math.ceil(own.duration / 2)),
   };
 }
 

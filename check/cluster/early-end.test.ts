@@ -29,3 +29,9 @@ test("a seed waits for its last request, and for the exception that a property a
 test("a seed without a nemesis runs to its end", () => {
   expect(earlyEndOf(cluster().daemon(idle).subject(), 101)).toBeNull();
 });
+
+test("a seed of whole hosts runs to its end, although it has a nemesis", () => {
+  const hosts = cluster();
+  expect(String(hosts)).toContain("nemesis");
+  expect(earlyEndOf(hosts.subject(), 101)).toBeNull();
+});

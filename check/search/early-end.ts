@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { layoutOf } from "../../sim/daemons/index.js";
 import type { Subject } from "../../sim/runs/index.js";
 
 /** The first seeds run to their end, so a short check judges each `eventually` in all of them. After those, one in so many does. */
@@ -9,7 +10,7 @@ const WHOLE_EVERY = 8;
 const AFTERMATH: Micros = 3 * SECOND;
 
 /**
- * When a seed with a nemesis ends; null if it runs to the end of its scenario. The calm time has more than half of the steps of a
+ * When a seed of daemons alone with a nemesis ends; null if it runs to the end of its scenario. The calm time has more than half of the steps of a
  * run, and most mistakes show before it.
  *
  * @param position - of the seed in its check, from 0
@@ -19,6 +20,8 @@ export function earlyEndOf({ scenario, properties }: Subject, position: number):
   if (position < WHOLE_SEEDS || position % WHOLE_EVERY === 0 || faults.kind !== "budget")
     return null;
   if (!faults.budget.allowances.some(({ kind }) => kind === "nemesis")) return null;
+  // Whole hosts get few seeds, and their harm shows in a recovery that never comes.
+  if (layoutOf(scenario) === null) return null;
   const lastAction = scenario.timeline.at(-1)?.at ?? 0;
   const judged = (properties?.list ?? []).filter(({ kind }) => kind !== "eventually");
   const longestException = Math.max(0, ...judged.map(({ within }) => within));

@@ -1,5 +1,6 @@
 import { benchCommands } from "./commands.js";
 import { benchConsensus } from "./consensus/score.js";
+import { benchPlanted } from "./daemons/planted.js";
 import { benchDaemons } from "./daemons/score.js";
 import { benchRaftMistakes } from "./daemons/stateright.js";
 import { benchDump } from "./dump.js";
@@ -43,6 +44,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   sweep: benchSweep,
   lease: benchLease,
   daemons: benchDaemons,
+  planted: benchPlanted,
   "raft-mistakes": benchRaftMistakes,
   plan: benchPlan,
   dump: benchDump,

@@ -18,6 +18,7 @@ const STARTED = {
   "chunks/worker": "sim/runs/runners/worker.ts",
   "chunks/programs": "check/thread/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
+  "chunks/vite-thread": "sim/programs/node/process/vite-thread.ts",
   "chunks/service-worker": "sim/plan/service-worker.ts",
   "bench/alone": "bench/alone.ts",
   "bin/main": "bin/main.ts",

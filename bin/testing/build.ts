@@ -32,6 +32,7 @@ const THREADS = [
   "sim/runs/runners/worker.js",
   "sim/plan/plan-worker.js",
   "sim/plan/service-worker.js",
+  "sim/programs/node/process/vite-thread.js",
 ];
 
 /**

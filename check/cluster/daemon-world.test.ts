@@ -202,9 +202,9 @@ describe("hosts without an OS agree with whole hosts", () => {
 test.each([
   ["reboot counter-1", true],
   ["restart other.service on counter-1", false],
-])("with the action %s, faults are aimed at steps: %s", (action, isAimed) => {
+])("with the action %s, faults are aimed at messages: %s", (action, isAimed) => {
   const text = String(cluster({ etcd: false }).daemon(counter).at("3s", action));
-  expect([text.includes("nemesis"), text.includes("crash-at-sync")]).toEqual([isAimed, !isAimed]);
+  expect([text.includes("nemesis"), text.includes("crash-at-sync")]).toEqual([true, !isAimed]);
 });
 
 test("a partition of the timeline lasts until it is healed", () => {

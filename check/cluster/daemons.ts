@@ -191,6 +191,7 @@ export function daemonFaults(
       "clock-step": { count: "1..2", for: "5s..20s", by: "-30s..30s", hosts },
       "slow-disk": { count: "1..2", for: "1s..15s", delay: "10ms..2s", hosts },
       "crash-at-sync": { count: "1..3", for: "5s..20s", sync: "1..3", hosts },
+      nemesis: { count: 1, for: until },
     },
   };
 }

@@ -107,3 +107,23 @@ test("`for` ends the seeds, and a long search prints its progress", async () => 
     'for: found 30, expected a time such as "30s"',
   );
 });
+
+test("`except` also holds for the nemesis of daemons alone", async () => {
+  const kindsOf = async (faults: ClusterOptions["faults"]) => {
+    const seen = new Set<string>();
+    await cluster({ etcd: false, faults })
+      .daemon({
+        program: "beat",
+        create: () => ({ beats: 0 }),
+        step(state, _stimulus, _now, out) {
+          state.beats++;
+          out.effects.push({ kind: "arm-timer", timer: "beat", delay: 500_000 });
+        },
+      })
+      .always("it looks", (now) => now.faults.every((kind) => seen.add(kind)))
+      .check({ seeds: 40 });
+    return [...seen];
+  };
+  expect(await kindsOf("default")).toContain("pause");
+  expect(await kindsOf({ except: ["pause"] })).not.toContain("pause");
+});

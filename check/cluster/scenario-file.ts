@@ -46,7 +46,6 @@ import {
   engineOf,
   filesOf,
   groupOf,
-  hasOnlyNodePrograms,
   type Program,
   pathOf,
   programGroups,
@@ -55,6 +54,7 @@ import {
 } from "./programs.js";
 import { rehearsed } from "./rollout.js";
 import { refuseUnknownOptions } from "./unknown-options.js";
+import { hasOnlyNodePrograms } from "./without-os.js";
 
 /** Hosts after these are no members of etcd. */
 const MEMBERS_MAX = 5;

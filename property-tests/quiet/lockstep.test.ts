@@ -31,13 +31,14 @@ test("a healthy cluster is in lockstep by default, but not with a planted bug or
   expect(shareInStep(withUnits({ faults: "none", quiet_time: "simulate" }).scenario)).toBe(0);
 });
 
-test("each fault and each action meets full Raft", async () => {
+test("each fault, and an action on a host, meets full Raft", async () => {
   await fc.assert(
     fc.property(fc.nat(), (seed) => {
-      const run = simulateHosts({ scenario: withUnits({}).scenario, seed });
-      const times = [...run.plan.faults.filter(isTimed), ...run.scenario.timeline].map(
-        ({ at }) => at,
-      );
+      const run = simulateHosts({
+        scenario: withUnits({}).at("33s", "reboot host-1").scenario,
+        seed,
+      });
+      const times = [...run.plan.faults.filter(isTimed), { at: 33 * SECOND }].map(({ at }) => at);
       for (const at of times.flatMap((time) => [time - SECOND / 4, time]).sort((a, b) => a - b)) {
         run.advance(at);
         expect(isInStep(run)).toBe(false);

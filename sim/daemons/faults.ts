@@ -8,6 +8,7 @@ import {
   type FaultPlan,
   faultPlan,
   faultRow,
+  type Scenario,
 } from "../scenario/index.js";
 import { LOST } from "../world/index.js";
 import type { Copy, Letter, Step } from "./copy.js";
@@ -17,6 +18,7 @@ import { kindOf, siteText } from "./sites.js";
 
 /** The world, as its faults need it. */
 export interface FaultyWorld extends BareStage {
+  readonly scenario: Pick<Scenario, "faults">;
   readonly hosts: readonly Copy[];
   readonly scenarioEndsAt: Micros;
   /** Whether the run is logged, and so needs words for its steps. */
@@ -50,12 +52,14 @@ export class DaemonFaults {
     this.#world = world;
     let nextId = Math.max(-1, ...faults.map(({ id }) => id)) + 1;
     const places = world.hosts.map(({ place }) => place);
+    const source = world.scenario.faults;
+    const except = (source.kind === "budget" && source.budget.except) || [];
     const timed: Fault[] = [];
     for (const fault of faults) {
       if (fault.kind === "at-step") this.#waiting.push(fault);
       else if (fault.kind !== "nemesis") timed.push(fault);
       else {
-        const nemesis = new Nemesis(fault, places, () => nextId++);
+        const nemesis = new Nemesis(fault, places, () => nextId++, except);
         this.nemeses.push(nemesis);
         timed.push(...nemesis.blind);
         this.struck.push(fault);

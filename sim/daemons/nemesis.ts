@@ -35,6 +35,18 @@ const OF_MESSAGES: readonly Deed[] = ["drop", "delay", "block", "slow"];
 /** These are conditions under which other faults strike. */
 const FILTERS: readonly Deed[] = ["block", "slow"];
 
+/** The kind of fault by which a budget's `except` leaves a deed out. All others disturb messages, as `link` does. */
+const KINDS: Partial<Record<Deed, FaultKind["kind"]>> = {
+  isolate: "partition",
+  cut: "partition",
+  split: "partition",
+  pause: "pause",
+  stall: "slow-disk",
+  "stall-and-crash": "crash",
+  crash: "crash",
+  kill: "kill-process",
+};
+
 /** What a seed has beside its aimed faults. */
 const WAYS = ["quiet", "quiet", "slow", "storm"] as const;
 
@@ -99,6 +111,7 @@ export class Nemesis {
     { at, duration, draw }: Extract<Fault, { readonly kind: "nemesis" }>,
     places: readonly Place[],
     newId: () => number,
+    private readonly except: readonly FaultKind["kind"][],
   ) {
     const random = createGenerator(draw, "nemesis");
     this.from = at;
@@ -158,7 +171,8 @@ export class Nemesis {
 
   #addSite(site: number, effects: readonly AnyEffect[]): Site {
     const random = createGenerator(this.#salt + site, "");
-    const deed = this.#drawDeed(random, effects);
+    const drawn = this.#drawDeed(random, effects);
+    const deed = drawn === null || this.except.includes(KINDS[drawn] ?? "link") ? null : drawn;
     const isLong = chance(random, deed !== null && FILTERS.includes(deed) ? 750_000 : HALF);
     const added = { deed, isLong, visitedAt: [] };
     this.#sites.set(site, added);
@@ -271,6 +285,7 @@ export class Nemesis {
   }
 
   #add(at: Micros, duration: Micros, kind: FaultKind): void {
+    if (this.except.includes(kind.kind === "crash-at-sync" ? "crash" : kind.kind)) return;
     this.blind.push({
       id: this.#newId(),
       at,

@@ -31,12 +31,14 @@ const SEEDS_PER_ROUND = 5;
 const STRIKE_PPM = 600_000;
 const HALF_PPM = 500_000;
 
-/** A power loss undoes most, so it finds most. */
+/** A power loss undoes most. The others leave the process its memory, so that it must handle a request that fails. */
 const KINDS = [
-  ...Array<"crash">(7).fill("crash"),
+  ...Array<"crash">(6).fill("crash"),
   "kill-process",
-  "pause",
+  "kill-process",
   "partition",
+  "partition",
+  "pause",
 ] as const satisfies readonly FaultKind["kind"][];
 
 /** A step of a host. */
@@ -107,7 +109,8 @@ export class HostNemesis {
   #drawKind({ node: host, units }: HostStep, fact: string): FaultKind & Pick<Fault, "duration"> {
     const random = this.#random;
     // The facts of a daemon begin like its unit, as `lock.acquired` does for locksmithd.service.
-    const unit = units().find((name) => name.startsWith(fact.slice(0, fact.indexOf("."))));
+    const victim = pick(random, [fact.slice(0, fact.indexOf(".")), "etcd"]);
+    const unit = units().find((name) => name.startsWith(victim));
     const others = this.#kinds.filter((kind) => kind !== "kill-process");
     const kind = pick(random, unit === undefined && others.length > 0 ? others : this.#kinds);
     // With the default RestartSec= of 100 ms, a longer kill would use up the unit's start limit.

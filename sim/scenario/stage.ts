@@ -199,7 +199,7 @@ export interface Traffic {
    * `watching`: the client has just learned that its watch is created.
    */
   readonly phase: "request" | "reply" | "watching";
-  /** `Put`, `Txn`, `Watch` and so on for gRPC, `POST /pay` for HTTP, `data` for other protocols. */
+  /** `Put`, `Txn`, `Watch` and so on for gRPC, `POST /pay` for HTTP, the shape of a statement, the tag of a message, or `data`. */
   readonly method: string;
   /** Whether it may change something. In the phase `reply` of gRPC: whether it did. */
   readonly isWrite: boolean;

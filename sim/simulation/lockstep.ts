@@ -5,6 +5,7 @@ import {
   type Micros,
   type NodeIndex,
   nextBelow,
+  SECOND,
 } from "../../core/kernel/index.js";
 import {
   commitInStep,
@@ -30,6 +31,13 @@ import type { Hardware } from "./hardware.js";
 
 /** The leader looks for expired keys this often. Nothing else needs a tick in lockstep. */
 const TICK: Micros = 500 * MILLISECOND;
+
+/** Followers only note their contacts, which they would give up after `SILENCE_MAX`. */
+const FOLLOWER_TICK: Micros = 2 * SECOND;
+
+/** These actions only give a healthy etcd work to do. */
+const isPlainWork = ({ action }: Scenario["timeline"][number]): boolean =>
+  /^(?:publish$|fleet-|attempt-update$)/.test(action.kind);
 
 /** Raft runs in full around a fault or an action, so that these meet messages in flight and writes that are not synced. */
 const AROUND = { before: 300 * MILLISECOND, after: 200 * MILLISECOND };
@@ -107,8 +115,8 @@ export class Lockstep {
   constructor(run: SteppedRun, parts: LockstepParts) {
     this.#run = run;
     this.#parts = parts;
-    for (const { at } of [...run.plan.faults.filter(isTimed), ...run.scenario.timeline])
-      this.endAround(at);
+    const actions = run.scenario.timeline.filter((entry) => !isPlainWork(entry));
+    for (const { at } of [...run.plan.faults.filter(isTimed), ...actions]) this.endAround(at);
   }
 
   /** Lets Raft run in full around the time of a fault or an action. */
@@ -129,7 +137,7 @@ export class Lockstep {
     const [group, member] = [this.#group, this.#members[node]];
     if (group === null || member === undefined) return false;
     const output = new MemberOutput();
-    this.#arm(member, TICK);
+    this.#arm(member, member === group.members[0] ? TICK : FOLLOWER_TICK);
     tickInStep(member.state, member.run, group.ids, this.#parts.steps.memberTime(node), output);
     this.#parts.steps.completeInStep(node, stimulus, cause, output);
     return true;
@@ -162,7 +170,8 @@ export class Lockstep {
       const { tick, electionTicks } = member.state.config;
       for (const data of member.run.inStep ?? [])
         group.waiting.push({ from: member, data, cause: -1 });
-      leaveStep(member.run, nextBelow(draws, electionTicks));
+      const now = this.#parts.steps.memberTime(member.node);
+      leaveStep(member.run, group.ids, now, nextBelow(draws, electionTicks));
       if (isRunning(member)) this.#arm(member, 1 + nextBelow(draws, tick));
     }
     // A step of a host may be under way, so these get an event of their own.

@@ -56,8 +56,18 @@ export function enterStep(run: Running): void {
   run.inStep = [];
 }
 
-/** @param elapsed - for a leader, the ticks since it last checked its quorum. Lockstep has not counted them */
-export function leaveStep(run: Running, elapsed: number): void {
+/**
+ * The member has heard from all of `group` until now.
+ *
+ * @param elapsed - for a leader, the ticks since it last checked its quorum. Lockstep has not counted them
+ */
+export function leaveStep(
+  run: Running,
+  group: readonly RaftId[],
+  now: Micros,
+  elapsed: number,
+): void {
+  for (const id of group) if (id !== run.id) recordContact(run, id, now);
   run.inStep = undefined;
   if (run.node.role === "leader") run.node.electionElapsed = elapsed;
 }

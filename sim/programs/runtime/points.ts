@@ -34,6 +34,8 @@ const START: Micros = 2 * SECOND;
 const RECENT: Micros = 10 * SECOND;
 /** More names than this for one call are probably data, such as keys, and share a point. */
 const NAMES_MAX = 16;
+/** The same for the kinds of messages, of which a client of a database has dozens. */
+const MESSAGE_NAMES_MAX = 48;
 /** Stand-ins for the points that may follow an unexpected one. Without them, the first of a series would always win. */
 const UNSEEN = ["1", "2"];
 /** A power loss takes the most just before a sync. Elsewhere it often does no more than a kill. */
@@ -208,8 +210,10 @@ function pointOf(known: Map<string, Point>, call: string, subject: string): Poin
     .replace(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi, "*")
     .replace(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? "*" : word));
   const own = `${call} ${pattern}`;
+  // Only the subject of a request of HTTP has a path, which is where its keys are.
+  const most = isFileCall(call) || /^[A-Z]+ \//.test(subject) ? NAMES_MAX : MESSAGE_NAMES_MAX;
   const hasRoom =
-    known.has(own) || [...known.values()].filter((each) => each.call === call).length < NAMES_MAX;
+    known.has(own) || [...known.values()].filter((each) => each.call === call).length < most;
   const name = hasRoom ? own : `${call} *`;
   const point = known.get(name) ?? { name, call, isOfStart: false, reachedAt: -Infinity };
   known.set(name, point);

@@ -1,6 +1,12 @@
 import { MILLISECOND, type Micros } from "../../../core/kernel/index.js";
 import type { TraceNote } from "../../../core/view/index.js";
-import { Conversation, gistOf, oneLine, type Statement } from "../statements/index.js";
+import {
+  Conversation,
+  gistOf,
+  oneLine,
+  payloadOfFrame,
+  type Statement,
+} from "../statements/index.js";
 import { type Site, tellingFrames } from "./frames.js";
 import { patternOf } from "./value-pattern.js";
 
@@ -54,6 +60,7 @@ interface Connection {
   /** Nothing has reached the client since its latest statement. */
   awaitsReply?: boolean;
   failure?: ConnectionFailure;
+  isWebSocket?: boolean;
   /** The latest request with the followed value. Its statement may be whole only in a later write. */
   carrier?: { readonly note: Note; statement?: Statement };
 }
@@ -206,11 +213,12 @@ export class Tap {
     // Bodies of HTTP and replies of Redis are text, and say more than an answer such as "200" or "3 items".
     const isDatabase = protocol !== "unknown" && protocol !== "http";
     if (!isDatabase || (protocol === "redis" && !isRequest))
-      append(note, " ", gistOf(bytes, this.mask));
+      append(note, " ", gistOf(connection.isWebSocket ? payloadOfFrame(bytes) : bytes, this.mask));
     else {
       for (const { text } of [...statements, ...answers]) append(note, "; ", text);
       note.text ||= NO_STATEMENT;
     }
+    connection.isWebSocket ||= answers.some(({ text }) => text === "101");
     if (!isDatabase) return;
     if (isRequest && carries && note.statement === undefined) connection.carrier = { note };
     const { carrier } = connection;

@@ -129,6 +129,26 @@ test.for<[title: string, code: string, result: unknown]>([
     [{ attach: "; attach" }],
   ],
   [
+    "SQLite has the simulated clock and chance",
+    `${SQLITE} db.exec("create table t(at default current_timestamp, day); create index i on t(date(day))");
+    const started = Date.now();
+    await new Promise((done) => setTimeout(done, 3000));
+    db.exec("insert into t(day) values ('2020-01-02')");
+    const row = db.prepare(\`select unixepoch(at) = unixepoch() as same, typeof(unixepoch('now')) as type,
+      unixepoch('subsec') * 1000 as ms, strftime('%Y', day, '+1 year') as year, length(randomblob(3)) as size from t\`).get();
+    return { ...row, ms: Math.round((row.ms - started) / 100) }`,
+    { same: 1, type: "integer", ms: 30, year: "2021", size: 3 },
+  ],
+  [
+    "marks, events and files have the simulated time",
+    `performance.mark("a");
+    await new Promise((done) => setTimeout(done, 3000));
+    const { duration } = performance.measure("wait", "a");
+    return [Math.round(duration / 100), performance.getEntries().length,
+      new Event("x").timeStamp === performance.now(), new File([], "f").lastModified === Date.now()]`,
+    [30, 2, true, true],
+  ],
+  [
     "Node's WebSocket reaches a simulated server",
     `const server = require("http").createServer().listen(18977, "127.0.0.1");
     new WebSocket("ws://127.0.0.1:18977/chat");

@@ -118,7 +118,7 @@ export const MODULES: Readonly<Record<string, Members>> = {
       getActiveResourcesInfo getegid geteuid getgid getgroups getuid resourceUsage`,
     refused: "_kill execve reallyExit",
   },
-  // `sqlite.ts` keeps a database from reaching files.
+  // `sqlite.ts` keeps a database from reaching files, and gives it the simulated clock.
   sqlite: { harmless: "Database DatabaseSync Session Statement StatementSync", refused: "backup" },
   timers: { simulated: TIMERS, harmless: "enroll unenroll", refused: "_unrefActive active" },
   "timers/promises": { simulated: TIMERS },

@@ -1,6 +1,8 @@
 /** SQLite does its own I/O, which no simulated disk sees. So only databases in memory are allowed. */
+import type { DatabaseSync } from "node:sqlite";
 import { swap } from "../../runtime/index.js";
 import { refuseClass, refuseIf } from "./refusals.js";
+import { simulateTime } from "./sqlite-time.js";
 import { builtIn } from "./survey.js";
 
 const QUOTED_OR_COMMENT = /'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)/g;
@@ -24,7 +26,8 @@ function isFile(path: unknown): boolean {
 export function guardSqlite(): void {
   const sqlite = builtIn("sqlite");
   if (sqlite === undefined) return;
-  const { prototype } = Reflect.get(sqlite, "DatabaseSync");
+  const Database = Reflect.get(sqlite, "DatabaseSync");
+  const { prototype } = Database;
   for (const name of ["Database", "DatabaseSync"].filter((each) => each in sqlite))
     refuseClass(sqlite, name, `sqlite.${name} with a file`, isFile);
   for (const name of ["exec", "prepare"]) refuseIf(prototype, name, STATEMENT, opensFile);
@@ -35,4 +38,22 @@ export function guardSqlite(): void {
       refuseIf(store, name, STATEMENT, opensFile);
     return store;
   });
+  // A connection can be opened later, and opened again, so it gets its functions at its first use.
+  const simulated = new WeakSet<DatabaseSync>();
+  for (const name of ["exec", "prepare", "createTagStore", "function", "close"]) {
+    const real = prototype[name];
+    swap(
+      prototype,
+      name,
+      function (this: DatabaseSync, _, ...given: unknown[]) {
+        if (name === "close") simulated.delete(this);
+        else if (this.isOpen && !simulated.has(this)) {
+          simulated.add(this);
+          simulateTime(this, Database);
+        }
+        return real.apply(this, given);
+      },
+      opensFile,
+    );
+  }
 }

@@ -18,6 +18,7 @@ import { exportOf, namesByNode, namesIn } from "./export-names.js";
 import { OWN_VALUES } from "./process-object.js";
 import { isShared } from "./sharing.js";
 import { readSource, type Source, withPlace } from "./sources.js";
+import { needsVite, resolveByVite } from "./vite.js";
 
 type Exports = Readonly<Record<string, unknown>>;
 
@@ -40,6 +41,15 @@ function resolve(specifier: string, parent: string): string {
   return resolved.getOrInsertComputed(`${parent} ${specifier}`, () =>
     outside(() => import.meta.resolve(specifier, parent)),
   );
+}
+
+async function resolveImport(specifier: string, parent: string): Promise<string> {
+  const key = `${parent} ${specifier}`;
+  if (!resolved.has(key) && needsVite(parent)) {
+    const url = await whileLoading(() => resolveByVite(specifier, parent));
+    if (url !== null) resolved.set(key, url);
+  }
+  return resolve(specifier, parent);
 }
 
 function synthetic(url: string, names: Iterable<string>, load: () => Exports): vm.Module {
@@ -141,8 +151,8 @@ export class Modules {
       const module = await this.#get(url);
       if (module.status === "errored") throw module.error;
       if (module.status !== "unlinked") return module;
-      await module.link((specifier, importer) =>
-        this.#get(resolve(specifier, importer.identifier)),
+      await module.link(async (specifier, importer) =>
+        this.#get(await resolveImport(specifier, importer.identifier)),
       );
       return module;
     });
@@ -231,7 +241,7 @@ export class Modules {
         });
       };
       process.run.schedule(process.run.at, () => {
-        const linked = (async () => this.link(resolve(specifier, parent)))();
+        const linked = resolveImport(specifier, parent).then((url) => this.link(url));
         process.run.hold(
           linked.then(
             (module) => then(() => evaluate(module).then(() => done(module), fail)),

@@ -5,6 +5,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { noteSourceMap } from "../../runtime/index.js";
+import { needsVite, translateByVite } from "./vite.js";
 
 /** A file of a program, as JavaScript or JSON. */
 export interface Source {
@@ -30,6 +31,11 @@ let translations = 0;
 
 /** Asks Node's loaders, the user's among them, for the JavaScript of a file in another language. */
 async function translate(url: string): Promise<Source> {
+  if (needsVite(url)) {
+    const text = await translateByVite(url);
+    noteSourceMap(url, text);
+    return { format: "module", text };
+  }
   if (!isHooked) registerHooks({ load });
   isHooked = true;
   const { format, text } = (await import(`${url}${MARK}${++translations}`)).default as {

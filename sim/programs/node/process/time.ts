@@ -10,6 +10,7 @@ import {
   type Task,
   turn,
 } from "../../runtime/index.js";
+import { installMarks } from "./marks.js";
 
 type Callback = (...given: unknown[]) => void;
 
@@ -258,4 +259,5 @@ function installClocks(): void {
 export function installTime(): void {
   installTimers();
   installClocks();
+  installMarks();
 }

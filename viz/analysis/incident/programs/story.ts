@@ -16,6 +16,7 @@ import { factsOfFault, faultClauses, hasActed, strikeClauses, victimsOf } from "
 import { firstFailure, recoveryIn } from "./first-failure.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
 import { withLastWords, withoutLeftovers } from "./last-words.js";
+import { withMessages } from "./messages.js";
 import { rebootsBehind } from "./reboots.js";
 import { withStalls } from "./stalls.js";
 import { stepsOf } from "./steps.js";
@@ -115,6 +116,8 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
     ...losses.filter(({ at }) => at === losses.at(-1)?.at && at >= from),
     ...facts.filter(({ kind, data }) => kind === "program.removed" && data.files !== 0),
     ...commandsBetween(timeline, Math.min(from, claims[0]?.at ?? from), until),
+    // What the test itself has done may be long ago, and still be the only thing that happened.
+    ...(hasClient ? [] : actionsUpTo(timeline, judged.from)),
     ...(lastWork === undefined ? [] : [lastWork]),
   ];
   const steps = stepsOf(
@@ -133,7 +136,18 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
     problem,
     sentence: `${problem.text}${because && `: ${because}`}`,
     because,
-    steps: withStalls(timeline, steps, claims.at(-1)),
+    steps: withStalls(
+      timeline,
+      hasClient
+        ? steps
+        : withMessages(
+            timeline,
+            steps,
+            [...said, ...claims],
+            facts.filter(({ at }) => at >= from),
+          ),
+      claims.at(-1),
+    ),
     rootCause: { kind: "unknown", hosts: [...new Set(faults.flatMap(victimsOf))], evidence },
     next: "",
     notKnown:
@@ -142,6 +156,11 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
         : [`which of its ${all.length} faults it needs: \`orrery check\` finds the fewest`],
   };
 }
+
+const ACTIONS_MAX = 8;
+
+const actionsUpTo = (timeline: Timeline, until: Micros): LoggedFact[] =>
+  [...factsOf(timeline, ["operator.action"])].filter(({ at }) => at <= until).slice(-ACTIONS_MAX);
 
 /** Of servers that never worked. @param facts - those before the first fault */
 function storyOfStart(

@@ -85,4 +85,5 @@ export {
   type Settings,
   type TimelineAction,
   unique,
+  type World,
 } from "./cluster/index.js";

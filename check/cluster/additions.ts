@@ -4,6 +4,7 @@ import type { Program } from "./programs.js";
 import type { Rollout } from "./rollout.js";
 import type { Servers, WorkloadOptions } from "./servers.js";
 import type { TimelineAction } from "./words.js";
+import type { World } from "./world.js";
 
 /** What the calls after `cluster()` add to it. */
 export interface Additions {
@@ -18,6 +19,8 @@ export interface Additions {
   readonly candidates?: Servers["candidates"];
   readonly workload?: WorkloadOptions;
   readonly rollout?: Rollout;
+  /** The body of `during()`. */
+  readonly during?: (world: World) => unknown;
   /** Kinds of faults that the budget leaves out. */
   readonly except?: unknown;
   /** Additions to the cloud-configs of groups of hosts. */

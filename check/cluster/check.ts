@@ -16,6 +16,7 @@ import {
   type Tested,
   THIS_THREAD,
   type TrialsResult,
+  testAmong,
 } from "../../sim/runs/index.js";
 import {
   type FaultPlan,
@@ -57,6 +58,7 @@ import {
 import { mainFailureOf, type Tally } from "../search/index.js";
 import { type CheckLimits, type CheckRow, runCheck } from "../subjects/index.js";
 import { daemonSeedsOf } from "./daemons.js";
+import { cutShortWarnings, withFittedFaults, withScript } from "./during.js";
 
 /** Which runs to check. */
 export interface Seeds {
@@ -152,7 +154,12 @@ export async function checkProperties(
   const faults = options.faults === "all" ? undefined : options.faults;
   const loaded = await loadWithFittingEngines(withChosen(scenario, options));
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
-  const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
+  const subject = await withFittedFaults({
+    scenario: loaded.value,
+    properties: { list: properties, modules: null },
+  });
+  const fitted = { ...scenario, faults: subject.scenario.faults };
+  const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(fitted, of));
   const planned: Runner = {
     size: 1,
     run: (task, abort) =>
@@ -166,10 +173,6 @@ export async function checkProperties(
       ),
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
-  const subject = {
-    scenario: loaded.value,
-    properties: { list: properties, modules: null },
-  };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
     ...seedsOf(scenario, options),
@@ -213,7 +216,11 @@ export async function checkProperties(
     broken: failure.first,
     units: [...tally.units.keys()],
   };
-  return { ...report, failure: { ...about, drawn, ...plans } };
+  const failed = { ...subject, scenario: about.scenario ?? subject.scenario };
+  const scripted = testAmong(properties) && {
+    scenario: await withScript(failed, verdict.seed, plans.plan),
+  };
+  return { ...report, failure: { ...about, ...scripted, drawn, ...plans } };
 }
 
 function doubtOfVersion(scenario: Scenario, rules: number | undefined): string | null {
@@ -284,6 +291,7 @@ export async function reportOn(
       ...gaps.warnings,
       ...row.findings.flatMap(({ name, isAccepted }) => (isAccepted ? `accepted: ${name}` : [])),
       ...partlyUndecided(tally),
+      ...cutShortWarnings(sometimesOf(tally), tally.runs),
     ],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
   };

@@ -37,6 +37,7 @@ import {
   whyUndecided,
 } from "./check.js";
 import { type DaemonOptions, daemonOf, requestEntries } from "./daemons.js";
+import { testOf } from "./during.js";
 import { removeOldLog, saveLog } from "./failure-log.js";
 import { earlyFailureNotes } from "./failure-notes.js";
 import type { ClusterOptions } from "./options.js";
@@ -47,6 +48,7 @@ import { accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
 import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
 import { refuseUnknownOptions } from "./unknown-options.js";
 import { readAction, type TimelineAction } from "./words.js";
+import type { World } from "./world.js";
 
 /** Options of `check`. */
 export interface CheckOptions extends Seeds {
@@ -107,8 +109,8 @@ const COMPOSE_OPTIONS = {
   rollback: true,
 } as const;
 
-/** The properties that any check has had. */
-const checked = new WeakSet<Property>();
+/** The properties and tests that any check has had. */
+const checked = new WeakSet<object>();
 
 /** The warnings of Procfiles and of checks of one seed. fast-check makes a hundred such calls, and once is enough. */
 const warned = new Set<string>();
@@ -138,8 +140,8 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #additions: Additions;
   readonly #properties: readonly Property[];
-  /** The properties of all clusters that stem from the same call of `cluster()`, with their calls. */
-  #written = new Map<Property, string>();
+  /** The properties and tests of all clusters that stem from the same call of `cluster()`, with their calls. */
+  #written = new Map<object, Readonly<Record<"call" | "name" | "frames", string>>>();
   #file: ReturnType<typeof scenarioOf> | null = null;
 
   /** Use `cluster()`. */
@@ -273,6 +275,19 @@ export class Cluster {
     return this.#next(this.#options, { ...this.#additions, timeline }, this.#properties);
   }
 
+  /**
+   * Adds a test that acts in each run: it calls programs, waits for conditions, and makes faults. A run ends with it, and fails if it
+   * throws. It must await only the calls of `world`, and keep no state between runs. See docs/reference/during.md.
+   */
+  during(body: (world: World) => unknown): Cluster {
+    if (typeof body !== "function")
+      throw new TypeError('during needs a function, such as async (world) => world.sleep("1s")');
+    if (this.#additions.during !== undefined)
+      throw new TypeError("during: a cluster can have only one test; use Promise.all within it");
+    this.#written.set(body, { call: "during", name: "the test", frames: framesAbove(this.during) });
+    return this.#next(this.#options, { ...this.#additions, during: body }, this.#properties);
+  }
+
   /** Adds a property that must be true at any time, except for shorter times than `within`. */
   always(name: string, holds: Predicate, options: PropertyOptions = {}): Cluster {
     return this.#with("always", name, holds, options);
@@ -302,7 +317,7 @@ export class Cluster {
   #with(kind: PropertyKind, name: string, holds: Predicate, options: PropertyOptions): Cluster {
     const added = property(kind, name, holds, options);
     refuseUnknownOptions(`${kind}(${JSON.stringify(name)})`, options, { within: true });
-    this.#written.set(added, framesAbove(this[kind]));
+    this.#written.set(added, { call: kind, name, frames: framesAbove(this[kind]) });
     return this.#next(this.#options, this.#additions, [...this.#properties, added]);
   }
 
@@ -335,10 +350,10 @@ export class Cluster {
     const { bug = [], tested = false, out, ...seeds } = options;
     const bugs = knownBugs(bug);
     const file = this.#load();
-    const { scenario } = this.subject(bugs);
+    const { scenario, properties } = this.subject(bugs);
     const report = await checkProperties(
       scenario,
-      this.#properties,
+      properties?.list ?? [],
       {
         ...seeds,
         isUpdateImplied: file.isUpdateImplied,
@@ -373,10 +388,13 @@ export class Cluster {
   /** @internal What a check runs. From now on its properties count as checked. */
   subject(bug: CheckOptions["bug"] = []): Subject {
     const { scenario } = this;
+    const { during } = this.#additions;
+    const test = during === undefined ? [] : [testOf(during, this.#options, this.#additions)];
     for (const each of this.#properties) checked.add(each);
+    if (during !== undefined) checked.add(during);
     return {
       scenario: { ...scenario, bugs: [...scenario.bugs, ...knownBugs(bug)].sort() },
-      properties: { list: this.#properties, modules: null },
+      properties: { list: [...this.#properties, ...test], modules: null },
     };
   }
 
@@ -388,10 +406,10 @@ export class Cluster {
   /** @internal The properties that were added in a statement of their own. */
   dropped(): Zero[] {
     return [...this.#written]
-      .filter(([each, frames]) => !checked.has(each) && discardsResult(frames))
-      .map(([{ kind, name }]) => ({
+      .filter(([each, { frames }]) => !checked.has(each) && discardsResult(frames))
+      .map(([, { call, name }]) => ({
         name,
-        text: `"${name}" is not part of this check, because ${kind}() returns a new cluster; call check() on that one`,
+        text: `"${name}" is not part of this check, because ${call}() returns a new cluster; call check() on that one`,
         isOpen: true,
         isProven: true,
       }));

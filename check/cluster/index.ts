@@ -12,3 +12,4 @@ export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 export { ClusterSeries } from "./series.js";
 export { refuseUnknownOptions } from "./unknown-options.js";
 export type { TimelineAction } from "./words.js";
+export type { World } from "./world.js";

@@ -10,6 +10,7 @@ import { uncaughtLines, type Zero } from "../report/index.js";
 import { Tally } from "../search/index.js";
 import { checkedPlan, reportOn, whyUndecided, withChosen } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
+import { withFittedFaults } from "./during.js";
 
 /** The options of `check` that apply to a series. */
 type SeriesOptions = Pick<CheckOptions, "bug" | "out" | "rules" | "date">;
@@ -26,6 +27,7 @@ export class ClusterSeries {
   readonly #dropped = new Map<string, Zero>();
   /** The programs that were seen to run and repeat. That takes two more runs, so it is done once. */
   readonly #tried = new Set<string>();
+  readonly #subjects = new WeakMap<Cluster, Promise<Subject>>();
 
   constructor(private readonly options: SeriesOptions) {}
 
@@ -85,12 +87,10 @@ export class ClusterSeries {
     given: FaultPlan | null,
     triesPrograms: boolean,
   ): Promise<Run> {
-    const { bug } = this.options;
-    const own = cluster.subject(bug);
-    const subject = {
-      ...own,
-      scenario: withChosen(own.scenario, this.options),
-    };
+    const subject = await this.#subjects.getOrInsertComputed(cluster, () => {
+      const own = cluster.subject(this.options.bug);
+      return withFittedFaults({ ...own, scenario: withChosen(own.scenario, this.options) });
+    });
     const plan = given === null ? null : checkedPlan(subject.scenario, given);
     const task = { ...subject, seed, plan, ends: "failure", triesPrograms } as const;
     const verdict = await THIS_THREAD.run(task);

@@ -30,7 +30,7 @@ import {
   runsGoTests,
   type Scenario,
 } from "../../sim/scenario/index.js";
-import { pluginsOf, REFUSED } from "../../sim/simulation/index.js";
+import { isFaultOfTest, pluginsOf, REFUSED } from "../../sim/simulation/index.js";
 import { lostValueOf, versionLines } from "../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../viz/analysis/timeline/index.js";
 import { daemonMoments, daemonStateLines } from "../../viz/analysis/violation/index.js";
@@ -99,6 +99,8 @@ export interface Finding
         readonly text: string;
       }[]
     | null;
+  /** With `during()`: the actions of the test, and the replies to its calls. */
+  readonly acted?: readonly { readonly at: Micros; readonly text: string }[];
   /** With `--go-test`: what the failed test printed. */
   readonly output?: readonly string[];
   /** Present if its fault is one of the sweep. */
@@ -190,6 +192,12 @@ export function findingOf(run: FailedRun): Finding {
     ...(summary && { summary, sentence: `${summary.what}${summary.why && `: ${summary.why}`}` }),
     ...about,
     begun: begunFaults(timeline),
+    ...(scenario.script && {
+      acted: [...facts(timeline, ["test.acted", "test.answered"])].map((fact) => ({
+        at: fact.at,
+        text: factSentence(fact, timeline.names),
+      })),
+    }),
     ...refusedIn(timeline),
     ...allAtOnceIn(timeline, scenario),
     ...(runsGoTests(scenario) && isProperty(first) && { output: first.detail.split("\n") }),
@@ -259,7 +267,10 @@ export function meaningOf(name: string, scenario: Scenario): string {
 /** From the log, because an aimed fault finds its host only when it begins. */
 function begunFaults(timeline: Timeline): Finding["begun"] {
   const ends = new Map([...facts(timeline, ["fault.end"])].map(({ data, at }) => [data.id, at]));
-  return [...facts(timeline, ["fault.begin"])].map((fact) => {
+  const drawn = [...facts(timeline, ["fault.begin"])].filter(
+    ({ data }) => !isFaultOfTest(numberOf(data, "id")),
+  );
+  return drawn.map((fact) => {
     const { fault } = fact.fields;
     const planned = numberOf(fault, "duration");
     // A moving outage ends its faults before their time.

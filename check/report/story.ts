@@ -11,6 +11,7 @@ import { trialStory } from "./trials.js";
 
 /** A run in real time may have many faults, of which the last ones matter most. */
 const FAULTS_MAX = 12;
+const ACTED_MAX = 20;
 const WAITING_HOSTS_MAX = 3;
 
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
@@ -51,6 +52,7 @@ function longForm(finding: Finding): string[][] {
     sentence === sentenceOf(first) ? [] : [sentence],
     violationLines(finding),
     faultLines(finding),
+    actedLines(finding),
     moments.length === 0 ? [] : ["What happened before:", ...moments.map(timed)],
   ];
 }
@@ -97,6 +99,13 @@ function faultLines({ begun, faults, faultsDrawn, minimal, replaced, swept }: Fi
   if (minimal) return [`Faults (${needed}):`, ...begun.map(timed)];
   const last = begun.length > FAULTS_MAX ? `the last ${FAULTS_MAX} of ${begun.length}; ` : "";
   return [`Faults (${last}it may need fewer):`, ...begun.slice(-FAULTS_MAX).map(timed)];
+}
+
+function actedLines({ acted = [] }: Finding): string[] {
+  const last = acted.length > ACTED_MAX ? ` (the last ${ACTED_MAX} of ${acted.length} lines)` : "";
+  return acted.length === 0
+    ? []
+    : [`What the test did${last}:`, ...acted.slice(-ACTED_MAX).map(timed)];
 }
 
 const indented = (line: string): string => `  ${line}`;

@@ -1,6 +1,6 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { layoutOf } from "../../sim/daemons/index.js";
-import type { Subject } from "../../sim/runs/index.js";
+import { type Subject, testAmong } from "../../sim/runs/index.js";
 
 /** The first seeds run to their end, so a short check judges each `eventually` in all of them. After those, one in so many does. */
 const WHOLE_SEEDS = 20;
@@ -19,6 +19,7 @@ export function earlyEndOf({ scenario, properties }: Subject, position: number):
   const { faults, duration } = scenario;
   if (position < WHOLE_SEEDS || position % WHOLE_EVERY === 0 || faults.kind !== "budget")
     return null;
+  if (testAmong(properties?.list) !== undefined) return null;
   if (!faults.budget.allowances.some(({ kind }) => kind === "nemesis")) return null;
   // Whole hosts get few seeds, and their harm shows in a recovery that never comes.
   if (layoutOf(scenario) === null) return null;

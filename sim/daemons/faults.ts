@@ -179,6 +179,13 @@ export class DaemonFaults {
     return () => this.#world.endOutage(host);
   }
 
+  /** Begins a fault of a test, which counts neither as begun nor as struck, because no plan must repeat it. */
+  beginOwn(fault: Fault): void {
+    this.#world.record("", "fault.begin", { id: fault.id, fault }, null);
+    const end = this.#begin(fault);
+    this.#world.schedule(fault.at + fault.duration, () => this.#end(fault.id, end));
+  }
+
   #beginTimed(planned: Fault): () => void {
     const world = this.#world;
     if (world.at > world.scenarioEndsAt) return () => {};

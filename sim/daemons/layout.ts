@@ -40,6 +40,7 @@ const KNOWN_KEYS: ReadonlySet<string> = new Set<keyof Scenario>([
   "network",
   "processes",
   "timeline",
+  "script",
   "faults",
   "safeguards",
   "bugs",
@@ -86,7 +87,7 @@ function readLayout(scenario: Scenario): Layout | null {
   return { places, nodes: new Map(places.map(({ host }) => [host.name, host.index])) };
 }
 
-function needsOs(action: Action, places: readonly Place[]): boolean {
+export function needsOs(action: Action, places: readonly Place[]): boolean {
   if (action.kind !== "systemctl") return !ACTIONS.includes(action.kind);
   const isOwnUnit = action.hosts.every((node) => places[node]?.unit === action.unit);
   return !isOwnUnit || !VERBS.includes(action.verb);

@@ -19,7 +19,7 @@ import {
 } from "../../core/kernel/index.js";
 import { fieldsOf, snapshotOf } from "../../core/view/index.js";
 import { Agenda, PACKET, STIMULUS, SYNCED, TASK, TIMER } from "../agenda/index.js";
-import { eachLink, type FaultPlan, type Scenario } from "../scenario/index.js";
+import { type Action, eachLink, type FaultPlan, type Scenario } from "../scenario/index.js";
 import {
   Journal,
   pluginsOf,
@@ -27,6 +27,7 @@ import {
   type Run,
   type RunSummary,
   reseed,
+  Script,
   type SimulationOptions,
   StormWatch,
 } from "../simulation/index.js";
@@ -44,7 +45,7 @@ import { Copy, type Letter, type Process, type Timer } from "./copy.js";
 import { DaemonFaults, type FaultyWorld } from "./faults.js";
 import { DaemonHosts, type HostWorld } from "./hosts.js";
 import { DaemonInvariants } from "./invariants.js";
-import { type Layout, layoutOf } from "./layout.js";
+import { type Layout, layoutOf, needsOs } from "./layout.js";
 import { siteAfter, siteBefore } from "./sites.js";
 
 /** Few events wait at a time, and a run is too short to pay for large arrays. */
@@ -76,6 +77,7 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
   readonly connections = { resendPrograms: null };
   readonly faults: DaemonFaults;
   readonly isLogged: boolean;
+  readonly script: Script | null = null;
   readonly daemonWork = new Map<string, boolean>();
   events = 0;
   isStopped = false;
@@ -125,6 +127,13 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
       if (action.kind === "request") this.#request(at, action);
       else this.schedule(at, () => operator.perform(action));
     }
+    if (scenario.script !== undefined)
+      this.script = new Script(scenario, {
+        record: (...fact) => this.record(...fact),
+        operate: (action) =>
+          action.kind === "request" ? this.#request(this.at, action) : operator.perform(action),
+        strike: (fault) => this.faults.beginOwn(fault),
+      });
     this.schedule(0, () => {
       for (const copy of this.hosts) this.#lives.powerOn(copy);
     });
@@ -156,7 +165,7 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
   }
 
   get nextAt(): Micros {
-    return this.#agenda.nextAt;
+    return Math.min(this.#agenda.nextAt, this.script?.nextAt ?? Infinity);
   }
 
   get daemonSteps(): number {
@@ -164,16 +173,20 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
   }
 
   get scenarioEndsAt(): Micros {
-    return this.scenario.duration;
+    return this.script?.endsAt ?? this.scenario.duration;
   }
 
   get endsAt(): Micros {
-    return Math.max(this.scenario.duration, this.#lastsUntil);
+    return Math.max(this.scenarioEndsAt, this.#lastsUntil);
   }
 
   get latestEnd(): Micros {
     const { scenario } = this;
-    return Math.max(scenario.duration + prolongationMaxOf(scenario) + SECOND, this.#lastsUntil);
+    return Math.max(this.scenarioEndsAt + prolongationMaxOf(scenario) + SECOND, this.#lastsUntil);
+  }
+
+  needsOs(action: Action): boolean {
+    return needsOs(action, this.#layout.places);
   }
 
   prolong(until: Micros): void {
@@ -189,9 +202,18 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
   }
 
   advance(until: Micros): boolean {
-    const agenda = this.#agenda;
-    const { endsAt } = this;
+    const { endsAt, script } = this;
     const end = Math.min(until, endsAt);
+    while (script !== null && script.nextAt <= end && !this.isStopped) {
+      this.#takeEvents(script.nextAt);
+      if (!this.isStopped) script.performNext();
+    }
+    this.#takeEvents(end);
+    return !this.isStopped && until < endsAt;
+  }
+
+  #takeEvents(end: Micros): void {
+    const agenda = this.#agenda;
     while (!this.isStopped) {
       const payload = agenda.take(end);
       if (payload === null) break;
@@ -199,7 +221,6 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
       this.#dispatch(agenda.what, agenda.node, payload, agenda.cause, agenda.guard);
     }
     if (!this.isStopped) agenda.skipTo(end);
-    return !this.isStopped && until < endsAt;
   }
 
   finish(hashed = true): RunSummary {

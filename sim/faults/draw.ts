@@ -45,12 +45,12 @@ export function drawFaultPlan(written: Scenario, seed: number): FaultPlan {
   if (turns.length > 0) return faultPlan(turns);
   const limiter = new FaultLimiter(scenario, budget);
   const faults: Fault[] = [];
-  const haste = hasteOf(budget, seed);
+  const timing = { haste: hasteOf(budget, seed), reach: reachOf(budget, seed) };
   let id = 0;
   for (const [allowance, count] of wantedFaults(budget, seed)) {
     for (let n = 0; n < count; n++) {
       const generator = createGenerator(seed, `faults/${allowance.kind}/${n}`);
-      const fault = drawWithin(scenario, budget, allowance, generator, limiter, { id, haste });
+      const fault = drawWithin(scenario, budget, allowance, generator, limiter, { id, ...timing });
       if (fault !== null) faults.push(amongServers(scenario, fault));
       id++;
     }
@@ -66,6 +66,15 @@ function hasteOf({ earlyPpm }: FaultBudget, seed: number): number {
   if (earlyPpm === undefined) return 1;
   const generator = createGenerator(seed, "faults/early");
   return chance(generator, earlyPpm) ? pick(generator, HASTES) : 1;
+}
+
+/** Faults slow a test down, so only later ones meet its last steps. */
+const STRETCHES: readonly number[] = [1, 1, 2, 4, 16];
+
+/** The longest time from the start of the budget to that of a fault. */
+function reachOf({ beginWithin }: FaultBudget, seed: number): number {
+  if (beginWithin === undefined) return Infinity;
+  return beginWithin * pick(createGenerator(seed, "faults/reach"), STRETCHES);
 }
 
 /** Draws how many faults of each allowance a seed has, unless the limits of the budget forbid them. */
@@ -105,14 +114,14 @@ function drawWithin(
   allowance: FaultAllowance,
   generator: Generator,
   limiter: FaultLimiter,
-  { id, haste }: { readonly id: number; readonly haste: number },
+  { id, haste, reach }: Readonly<Record<"id" | "haste" | "reach", number>>,
 ): Fault | null {
   for (let draw = 0; draw < DRAWS_MAX; draw++) {
     const window = budget.until - budget.from;
     if (allowance.duration.low > window) return null;
     const high = Math.min(allowance.duration.high, window);
     const drawn = drawFrom(generator, { low: allowance.duration.low, high });
-    const latest = budget.from + Math.floor((window - drawn) / haste);
+    const latest = budget.from + Math.floor(Math.min(window - drawn, reach) / haste);
     const at = drawFrom(generator, { low: budget.from, high: latest });
     const lasts = faultRow(allowance).mayLast && chance(generator, budget.lastingPpm ?? 0);
     // Beyond the end, so that the end of the run still has the fault.

@@ -128,6 +128,17 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
       const begin = await prepare(request.setup);
       begin();
     }
-    run?.advance(request.until, (acts, isStuck) => reply({ acts, isStuck, isWorn: isWorn() }));
+    const { until, steps = [], lastsUntil, newsAfter } = request;
+    if (lastsUntil !== undefined) run?.simulation.prolong(lastsUntil);
+    for (const step of steps) run?.simulation.addStep(step);
+    run?.advance(
+      until,
+      (acts, isStuck) => {
+        // The size of the heap takes longer to read than many a step of a test.
+        if (newsAfter === undefined) reply({ acts, isStuck, isWorn: isWorn() });
+        else reply({ acts, isStuck, at: run?.at });
+      },
+      newsAfter,
+    );
   });
 }

@@ -87,12 +87,15 @@ export { Recovery, type RecoveryResult } from "./judges/recovery.js";
 export { GATES_PASS, ROLLOUT_IS_DONE, whenRebooted } from "./judges/rollouts.js";
 export { NONE_STAYS_DOWN } from "./judges/stays-down.js";
 export { StoredKeys } from "./judges/stored-keys.js";
+export { beginOfTest, type TestProperty, type TestRun, testAmong } from "./judges/test-run.js";
+export { CallLost, type CallOutcome, WaitTimeout } from "./judges/test-waits.js";
 export { runWatched, WatchedRun } from "./judges/watched-run.js";
 export type { Aftermath, OutageCause } from "./properties/aftermath.js";
 export { type Broken, brokenIn, isProperty, labelOf } from "./properties/broken.js";
 export { namedProperty, PROPERTY_NAMES } from "./properties/named-properties.js";
 export {
   Breach,
+  evaluate,
   ofHistory,
   PROPERTY_KINDS,
   type Predicate,

@@ -1,10 +1,12 @@
 import type { z } from "zod";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { type Action, holdsNodes } from "./actions/index.js";
+import type { FaultKind } from "./fault-kinds/index.js";
 import { errorIn } from "./file-error.js";
 import { type Scenario, serviceNodes } from "./scenario.js";
 import { faultPlanJson, scenarioJson } from "./schema/stored.js";
-import type { Fault, FaultPlan } from "./spec/fault-plan.js";
+import type { FaultPlan } from "./spec/fault-plan.js";
+import type { TestAction } from "./spec/script.js";
 import { hostsOfStart } from "./spec/start.js";
 
 /**
@@ -51,6 +53,9 @@ function incoherence(scenario: Scenario): string | null {
   if (timeline.some((entry) => !knows(scenario, actionNodes(entry.action)))) {
     return "an action on an unknown node";
   }
+  if (scenario.script?.some(({ does }) => !knows(scenario, stepNodes(does)))) {
+    return "a step of a test on an unknown node";
+  }
   if (scenario.start && hostsOfStart(scenario.start).some((host) => host >= hosts.length)) {
     return "a start of an unknown host";
   }
@@ -74,7 +79,13 @@ function knows(scenario: Scenario, nodes: readonly number[]): boolean {
   return nodes.every((node) => node < all);
 }
 
-function nodesOf(fault: Fault): readonly number[] {
+function stepNodes(does: TestAction): readonly number[] {
+  if (does.kind === "operate") return actionNodes(does.action);
+  if (does.kind === "fault") return nodesOf(does.fault);
+  return does.kind === "call" ? [does.host] : [];
+}
+
+function nodesOf(fault: FaultKind): readonly number[] {
   if ("host" in fault) return [fault.host];
   if ("hosts" in fault) return fault.hosts;
   return "from" in fault ? [...fault.from, ...fault.to] : [];

@@ -48,6 +48,7 @@ export {
   type RunSummary,
   type SimulationOptions,
 } from "./run.js";
+export { isFaultOfTest, Script } from "./script.js";
 export { Simulation } from "./simulation.js";
 export { StormWatch } from "./storm.js";
 export { strideOf } from "./stride.js";

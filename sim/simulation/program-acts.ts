@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
+import type { ScriptStep } from "../scenario/index.js";
 import { latestEndOf } from "./overtime.js";
 import type { ProgramSetup, TimedAct } from "./program-protocol.js";
 import { programThread } from "./program-thread.js";
@@ -31,6 +32,8 @@ export class ProgramActs {
   #known: Micros = -1;
   /** True once a program is in an endless loop. The run ends after the last act. */
   #isStuck = false;
+  /** The steps of a test that the thread does not know yet. */
+  #unsent: ScriptStep[] = [];
 
   /** @param taken - gets each act that is taken */
   constructor(
@@ -52,12 +55,35 @@ export class ProgramActs {
 
   /** Takes the next act, if it is due by `until`. */
   take(until: Micros): TimedAct | null {
-    while (this.#next === this.#acts.length && this.#known < until && !this.#isStuck) this.#fetch();
+    while (this.#next === this.#acts.length && this.#known < until && !this.#isStuck)
+      this.#fetchSlice();
     const act = this.#acts[this.#next];
     if (act === undefined || act[0] > until) return null;
     this.#next++;
     this.taken?.push(act);
     return act;
+  }
+
+  /** @param step - later than all fetched acts */
+  addStep(step: ScriptStep): void {
+    if (step.at <= this.#known) throw new RangeError("the programs have run ahead of their test");
+    const { scenario } = this.#setup;
+    const script = [...(scenario.script ?? []), step];
+    this.#setup = { ...this.#setup, scenario: { ...scenario, script } };
+    this.#unsent.push(step);
+  }
+
+  /**
+   * Fetches the acts up to a time, without working ahead, because a test may act then. Returns that time. All earlier acts must have
+   * been taken.
+   *
+   * @param stopsAtNews - whether the next fact ends it before `until`
+   */
+  fetchExactly(until: Micros, stopsAtNews: boolean): Micros {
+    const known = this.#known;
+    while (this.#known === known && !this.#isStuck)
+      this.#fetch(until, stopsAtNews ? known : undefined);
+    return this.#isStuck ? until : this.#known;
   }
 
   /** Puts the taken acts back. */
@@ -77,9 +103,11 @@ export class ProgramActs {
   /** Lets the programs go on until a time after the end of their scenario. @param at - the present */
   prolong(at: Micros, until: Micros): void {
     if (until <= (this.#setup.lastsUntil ?? 0)) return;
+    const isAtEnd = this.#known === at && at === this.#end;
     this.#setup = { ...this.#setup, lastsUntil: until };
-    if (this.#known < 0 || this.#isStuck) return;
-    // The thread's simulation has ended, so it is repeated from its start. It gives the acts after the present once more.
+    // A thread that stands at the present goes on with the next request.
+    if (this.#known < 0 || this.#isStuck || isAtEnd) return;
+    // The thread has passed the end of its simulation, so it is repeated from its start. It gives the acts after the present once more.
     this.#acts = this.#acts.filter(([time]) => time <= at);
     this.#known = Math.min(this.#known, at);
     programThread(null);
@@ -89,7 +117,16 @@ export class ProgramActs {
     return Math.max(latestEndOf(this.#setup.scenario), this.#setup.lastsUntil ?? 0);
   }
 
-  #fetch(): void {
+  #fetchSlice(): void {
+    const until = this.#sliceAfter(this.#known);
+    this.#fetch(until);
+    if (this.#known < until || this.#isStuck || until >= this.#end) return;
+    // The thread works on the next slice while the caller follows this one.
+    programThread(this).post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
+  }
+
+  /** Fetches nothing if a turn seems endless, which the next attempt then watches. */
+  #fetch(until: Micros, newsAfter?: Micros): void {
     const known = this.#known;
     const key = (): string =>
       JSON.stringify([known, { ...this.#setup, suspects: [], lastsUntil: undefined }]);
@@ -97,12 +134,14 @@ export class ProgramActs {
       [this.#acts, this.#next, this.#isStuck] = [lastStuck.acts, 0, true];
       return;
     }
-    const until = this.#sliceAfter(known);
     const thread = programThread(this);
     // If another run has used the thread meanwhile, this one is repeated from its start.
     const setup = thread.owner === this ? null : this.#setup;
     thread.owner = this;
-    if (!thread.isBusy) thread.post({ kind: "run", setup, until });
+    const steps = setup === null ? this.#unsent : [];
+    this.#unsent = [];
+    const { lastsUntil } = this.#setup;
+    if (!thread.isBusy) thread.post({ kind: "run", setup, until, steps, lastsUntil, newsAfter });
     const reply = thread.wait();
     if (typeof reply === "number") {
       this.#setup = { ...this.#setup, suspects: [...this.#setup.suspects, reply] };
@@ -117,13 +156,9 @@ export class ProgramActs {
     }
     this.#acts = setup === null ? reply.acts : reply.acts.filter(([at]) => at > known);
     this.#next = 0;
-    this.#known = until;
+    this.#known = reply.at ?? until;
     this.#isStuck = reply.isStuck === true;
     if (this.#isStuck) lastStuck = { key: key(), acts: this.#acts };
-    else if (until < this.#end) {
-      // The thread works on the next slice while the caller follows this one.
-      thread.post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
-    }
   }
 
   #sliceAfter(known: Micros): Micros {

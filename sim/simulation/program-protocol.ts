@@ -2,7 +2,7 @@ import type { MessagePort } from "node:worker_threads";
 import type { HostStimulus, Packet } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { NewPod } from "../actors/index.js";
-import type { Activity, FaultPlan, PluginSpec, Scenario } from "../scenario/index.js";
+import type { Activity, FaultPlan, PluginSpec, Scenario, ScriptStep } from "../scenario/index.js";
 import type { Reach, VisitStep } from "./visit-protocol.js";
 
 /** The invariants that only the runtime of programs can see violated. */
@@ -77,10 +77,22 @@ export type ProgramRequest =
   | { readonly kind: "reach"; readonly setup: ProgramSetup; readonly reach: Reach }
   | { readonly kind: "visit"; readonly visit: VisitStep }
   /** Continues the thread's run, or begins another one. */
-  | { readonly kind: "run"; readonly setup: ProgramSetup | null; readonly until: Micros };
+  | {
+      readonly kind: "run";
+      readonly setup: ProgramSetup | null;
+      readonly until: Micros;
+      /** What a test has added to the script of the thread's run. */
+      readonly steps?: readonly ScriptStep[];
+      /** As `Simulation.prolong`. */
+      readonly lastsUntil?: Micros | undefined;
+      /** The run stops early, at the first time after this one that has a fact. */
+      readonly newsAfter?: Micros | undefined;
+    };
 
 export interface ProgramReply {
   readonly acts: readonly TimedAct[];
+  /** The time that a run has reached. */
+  readonly at?: Micros | undefined;
   /** Of a whole run that has ended. */
   readonly result?: object;
   /** Why the request failed. */

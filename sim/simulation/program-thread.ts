@@ -16,6 +16,7 @@ import {
 
 /** Real time between two looks at a thread that has not replied, in ms. */
 const LOOK_MS = 250;
+const QUICK_MS = 10;
 /** After so many looks at the same turn, it seems endless. */
 const TURN_LOOKS = 8;
 /** After so many looks without any turn, the thread has died. */
@@ -156,6 +157,8 @@ export class ProgramThread {
   wait(onProgress?: () => void): ProgramReply | number {
     const shared = this.#shared;
     this.isBusy = false;
+    // A test asks for many short steps, which take less time than a look at the CPU.
+    Atomics.wait(shared, SHARED.replied, 0, QUICK_MS);
     let [progress, looks] = [-1, 0];
     while (Atomics.load(shared, SHARED.replied) === 0) {
       const cpuMsBefore = cpuMs();
@@ -183,7 +186,7 @@ export class ProgramThread {
     }
     const message = receiveMessageOnPort(this.#port)?.message;
     const reply: ProgramReply = typeof message === "string" ? JSON.parse(message) : message;
-    this.isWorn = reply.isWorn === true;
+    this.isWorn = reply.isWorn ?? this.isWorn;
     if (reply.isStuck === true) this.close();
     return reply;
   }

@@ -5,6 +5,7 @@ import type { TraceEvent } from "../../core/models/raft/index.js";
 import type { ServiceStimulus } from "../../core/models/update/index.js";
 import type { Action, Fault, FaultPlan, Scenario } from "../scenario/index.js";
 import type { SharedActs } from "./program-acts.js";
+import type { Script } from "./script.js";
 
 /** Receives the records of a run, in the order of the log. */
 export interface RunObserver {
@@ -43,6 +44,8 @@ export interface Run {
   readonly isStopped: boolean;
   /** @internal */
   readonly scenarioEndsAt: Micros;
+  /** @internal Null unless the scenario has one. */
+  readonly script: Script | null;
   /** @internal No event after this time can matter. */
   readonly latestEnd: Micros;
   /** @internal Grows whenever the state of a plugin's daemon may have changed. */

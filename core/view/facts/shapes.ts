@@ -336,6 +336,8 @@ export const SHAPES = {
   "systemd.cycle-broken": { cycle: texts },
   "systemd.job": { job: text, result: text, unit: text },
   "systemd.unit": { active: text, load: text, result: text, signal: text, sub: text, unit: text },
+  "test.acted": { step: number, text: text },
+  "test.answered": { name: text, outcome: text, step: number, value: text },
   "update.checked": { result: text },
   "update.failed": { code: text, message: text },
   "update.marked-good": { slot: text },

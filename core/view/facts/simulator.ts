@@ -24,6 +24,11 @@ export const CUT_LIST = "part of its list is cut off or damaged; save it again w
 export const USER_JOURNAL =
   "journalctl has shown only the lines of one user; run it again with sudo";
 
+const CALL_ENDS: ReadonlyMap<string, string> = new Map([
+  ["lost", "ended with its process"],
+  ["missing", "is not among the exports"],
+]);
+
 /** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
 export const SIMULATOR = {
   "explorer.asked": plain("Up to 0.8: a client that explored etcd's API sent a request"),
@@ -165,6 +170,16 @@ export const SIMULATOR = {
     sentence: failureSentence,
   },
   "request.repeated": plain("More requests failed with the same error"),
+  "test.acted": {
+    about: "The body of `during()` did something",
+    sentence: ({ text }) => `the test ${text("text")}`,
+  },
+  "test.answered": {
+    about:
+      "The test's call of an export `returned`, `threw`, was `lost` with its process, or is `missing`",
+    sentence: ({ host, text }) =>
+      `${text("name")} on ${host} ${CALL_ENDS.get(text("outcome")) ?? text("outcome")} ${text("value")}`.trim(),
+  },
   "users.error": {
     about: "Requests of users through a load balancer began to fail",
     sentence: ({ text }) => `requests of users began to fail (${text("status")})`,

@@ -31,7 +31,7 @@ export type {
   SqliteCall,
 } from "./interfaces.js";
 export { installOutput, print, say } from "./output.js";
-export { isUsers, noteSourceMap } from "./place.js";
+export { isUsers, noteSourceMap, placeOf } from "./place.js";
 export { CRASH_SIGNALS, replace, SimulatedProcess, type Task } from "./process.js";
 export { type Checks, Run } from "./run.js";
 export { programFiles, strays, whileLoading } from "./strays.js";

@@ -130,6 +130,7 @@ export class Run implements ProcessRun {
   #isLoopOverdue = false;
   #turnsBefore = { at: 0, turns: 0 };
   #until: Micros = 0;
+  #newsAfter: Micros = Infinity;
   #done: Done = () => {};
 
   constructor(
@@ -347,8 +348,9 @@ export class Run implements ProcessRun {
     });
   }
 
-  /** Runs all tasks up to `until`, and calls `done`. */
-  advance(until: Micros, done: Done): void {
+  /** Runs all tasks up to `until`, or up to the first fact after `newsAfter`, and calls `done`. */
+  advance(until: Micros, done: Done, newsAfter: Micros = Infinity): void {
+    this.#newsAfter = newsAfter;
     const next = this.#setup.reseeds[this.#reseeds];
     if (next !== undefined) {
       this.#until = next.at;
@@ -585,6 +587,7 @@ export class Run implements ProcessRun {
   /** Called within a step of the simulation, or while it is constructed. */
   #noteFact(record: LogRecord): void {
     if (record.type !== "fact") return;
+    if (record.at > this.#newsAfter) this.#until = Math.min(this.#until, record.at);
     if (record.kind === "host.up") this.#upSince.set(record.host, record.at);
     const run = (): void => {
       const { kind, host, data } = record;

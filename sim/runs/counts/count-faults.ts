@@ -3,7 +3,7 @@ import { factFields, fieldsOf } from "../../../core/view/index.js";
 import { DaemonWorld } from "../../daemons/index.js";
 import { hasMovingOutage, requestedGlobs, wantedFaults } from "../../faults/index.js";
 import { type Fault, faultRow } from "../../scenario/index.js";
-import { type Run, Simulation } from "../../simulation/index.js";
+import { isFaultOfTest, type Run, Simulation } from "../../simulation/index.js";
 import type { RunOrigin } from "../run.js";
 import type { TestedFault, TestedStep } from "./tested.js";
 
@@ -94,6 +94,7 @@ export class FaultCounter {
     if (kind === "fault.begin") {
       // Only the simulator records this kind, and it does so before the fault has any effect.
       const { fault } = data as { readonly fault: Fault };
+      if (isFaultOfTest(fault.id)) return;
       if ("unit" in fault) this.#noteUnits();
       this.#waiting.set(fault.id, { fault, since: this.#simulation.at });
       if (!this.#simulation.plan.faults.some(({ id }) => id === fault.id))

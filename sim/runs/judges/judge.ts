@@ -3,7 +3,7 @@ import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.
 import { factFields, standInWords } from "../../../core/view/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { ClaimSite } from "../../faults/index.js";
-import type { Fault } from "../../scenario/index.js";
+import type { Fault, Scenario, ScriptStep } from "../../scenario/index.js";
 import { whyPassProvesNoFix } from "../../scenario/index.js";
 import type { Run, RunObserver } from "../../simulation/index.js";
 import { Simulation, strideOf } from "../../simulation/index.js";
@@ -22,6 +22,7 @@ import type { AuditResult } from "./audit-result.js";
 import type { Evidence, NumberedPoint } from "./evidence.js";
 import type { Coverage } from "./property-monitor.js";
 import { RECOVERY_LABEL, Recovery, timelineForRecovery } from "./recovery.js";
+import { TestRun, testAmong } from "./test-run.js";
 import { WatchedRun } from "./watched-run.js";
 
 /** The verdict on a run, as campaigns collect it. */
@@ -79,6 +80,8 @@ export interface RunVerdict {
   readonly made?: readonly Fault[];
   /** @internal What the built-in client has found in a first run or a short one. */
   readonly audit?: AuditResult;
+  /** @internal The steps of a test. In the scenario, they repeat the run. */
+  readonly script?: readonly ScriptStep[];
   /** Simulated time at the end of the run, in µs. */
   readonly at: Micros;
   /** Stack trace if the simulator itself crashed. */
@@ -130,6 +133,7 @@ export function judge(origin: RunOrigin, hashed = false, options: JudgeOptions =
   const seconds = judging(origin, hashed, options);
   for (let step = seconds.next(); ; step = seconds.next()) {
     if (step.done === true) return ofThisVersion(origin, step.value);
+    if (step.value !== undefined) throw new TypeError("a test with during() needs check()");
     options.onProgress?.();
   }
 }
@@ -140,20 +144,31 @@ function ofThisVersion({ scenario }: RunOrigin, verdict: RunVerdict): RunVerdict
   return verdict;
 }
 
-/** As {@link judge}, but pauses after each simulated second. */
+/** As {@link judge}, but pauses after each simulated second. It also yields the promises of a test, which the caller must await. */
 export function* judging(
   origin: RunOrigin,
   hashed: boolean,
   options: JudgeOptions,
-): Generator<void, RunVerdict> {
+): Generator<Promise<void> | undefined, RunVerdict> {
+  const { properties = [] } = options;
+  const body = testAmong(properties);
+  let test: TestRun | undefined;
   const found = new Findings(origin, options);
   let run: JudgedRun | undefined;
   try {
-    run = new JudgedRun(origin, options, createSimulation, found);
+    const scripted = body ? { ...origin, scenario: withEmptyScript(origin.scenario) } : origin;
+    run = new JudgedRun(scripted, options, createSimulation, found);
+    if (body !== undefined && run.watched !== null) {
+      test = new TestRun(run.watched, () => run?.nextStop ?? null);
+      yield* test.drive(
+        body,
+        properties.some(({ kind }) => kind === "eventually"),
+      );
+    }
     const running = run.watched ?? run.simulation;
     for (let stop = run.nextStop; stop !== null && running.advance(stop); stop = run.nextStop)
       yield;
-    const verdict = run.verdict(hashed);
+    const verdict = { ...run.verdict(hashed), ...(test && { script: test.script }) };
     const recovery = run.recoveryAfter(verdict);
     for (let stop = recovery?.nextStop ?? null; stop !== null; stop = recovery?.nextStop ?? null) {
       run.simulation.advance(stop);
@@ -165,9 +180,16 @@ export function* judging(
     return {
       ...verdictOf(origin.seed, brokenByCrash(error, run?.simulation.at ?? 0)),
       ...found.summary(),
+      ...(test && { script: test.script }),
     };
   }
 }
+
+/** Much is cached for each scenario, so all runs of a test share one. */
+const unscripted = new WeakMap<Scenario, Scenario>();
+
+const withEmptyScript = (scenario: Scenario): Scenario =>
+  unscripted.getOrInsertComputed(scenario, () => ({ ...scenario, script: [] }));
 
 /** A run with all that its verdict needs. The caller advances it, because the programs' thread cannot do that synchronously. */
 export class JudgedRun {
@@ -202,7 +224,9 @@ export class JudgedRun {
 
   /** The time to advance to, at most a second ahead; null if the verdict needs no more. */
   get nextStop(): Micros | null {
-    const { at } = this.simulation;
+    const { at, isStopped, script } = this.simulation;
+    // The programs of a test that was stopped must not go on for a slice.
+    if (isStopped && script !== null) return null;
     if (this.watched?.judges.some(({ isDone }) => isDone)) return null;
     const end = this.#options.until ?? Number.POSITIVE_INFINITY;
     return at < end && this.#violated === null

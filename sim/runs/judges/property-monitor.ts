@@ -97,6 +97,7 @@ export class PropertyMonitor {
   readonly #lacksEtcd: boolean;
   readonly #expected: ReadonlySet<string>;
   #changed = true;
+  #records = 0;
   #at: Micros = 0;
   /** The time of `finish`. */
   #finishedAt: Micros = Infinity;
@@ -170,6 +171,22 @@ export class PropertyMonitor {
     );
   }
 
+  /** @internal Grows whenever anything but the time changes that a property can read. */
+  get changes(): number {
+    return (
+      this.#records +
+      (this.#keysRead < 0 ? 0 : (this.#keys?.changes ?? 0)) +
+      (this.#daemons?.steps() ?? 0)
+    );
+  }
+
+  /** @internal What a property would see. Reading it counts for none of them. */
+  nowAt(at: Micros): Now {
+    this.#current = null;
+    this.#still = null;
+    return this.#now(at);
+  }
+
   /** The words that programs have said. */
   get words(): readonly string[] {
     return this.#claims.words;
@@ -207,6 +224,7 @@ export class PropertyMonitor {
     this.#claims.append(record);
     if (this.broken === null) for (const judge of this.#judges) judge.record(record);
     this.#changed = true;
+    this.#records++;
     this.broken ??= brokenIn(record, this.#expected);
   }
 

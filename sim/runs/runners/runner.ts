@@ -5,7 +5,9 @@ import type { FaultPlan, Scenario } from "../../scenario/index.js";
 import { loadPlugins } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import { judging, type RunEnd, type RunVerdict, verdictOf } from "../judges/judge.js";
+import { testAmong } from "../judges/test-run.js";
 import type { PropertySet } from "../properties/property-module.js";
+import type { RunOrigin } from "../run.js";
 import { hashedBeginning, tryPrograms } from "./try-programs.js";
 import { evidenceFromThread, verdictFromThread } from "./whole-run.js";
 
@@ -106,12 +108,25 @@ export async function execute(
     });
     if (verdict !== null) return withDoubts(verdict, doubts);
   }
-  const doubts = keepsFacts ? tryPrograms(origin, onProgress) : null;
-  const hashed =
-    hashesBefore === undefined ? {} : hashedBeginning(origin, onProgress, hashesBefore);
+  const repeat = (same: RunOrigin): Pick<RunVerdict, "doubts" | "beginningHash"> => {
+    const doubts = keepsFacts ? tryPrograms(same, onProgress) : null;
+    return {
+      ...(doubts && { doubts }),
+      ...(hashesBefore !== undefined && hashedBeginning(same, onProgress, hashesBefore)),
+    };
+  };
+  // A run with a test can be repeated only once its steps are known.
+  const repeated = testAmong(properties?.list) ? null : repeat(origin);
   const seconds = judging(origin, false, { ends, until, tracedWord, properties: properties?.list });
   for (let step = seconds.next(), lookedMs = Date.now(); ; step = seconds.next()) {
-    if (step.done === true) return withDoubts({ ...step.value, ...hashed }, doubts);
+    if (step.done === true) {
+      const { script } = step.value;
+      return {
+        ...step.value,
+        ...(repeated ?? repeat({ ...origin, scenario: { ...scenario, script } })),
+      };
+    }
+    if (step.value !== undefined) await step.value;
     onProgress();
     if (signal === undefined || Date.now() - lookedMs < SLICE_MS) continue;
     await setImmediate(undefined, { signal });

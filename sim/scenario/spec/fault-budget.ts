@@ -64,4 +64,6 @@ export interface FaultBudget {
   readonly lastingPpm?: number | undefined;
   /** Probability that all faults of a seed begin soon after `from`. Default: 0. */
   readonly earlyPpm?: number | undefined;
+  /** @internal The length of a test without faults. Faults begin within this time after `from`, or in some seeds a multiple of it. */
+  readonly beginWithin?: Micros | undefined;
 }

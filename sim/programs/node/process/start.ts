@@ -1,6 +1,7 @@
 import { UNCALLED_EXPORT } from "../../../simulation/index.js";
 import type { Part, SimulatedProcess } from "../../runtime/index.js";
 import { say, turn, withSdkVariables } from "../../runtime/index.js";
+import { Calls } from "./calls.js";
 import { evaluate, Modules } from "./modules.js";
 
 type Entry = (context: object) => unknown;
@@ -36,6 +37,7 @@ async function start(process: SimulatedProcess): Promise<void> {
     evaluate(module)
       .then(() => {
         const main = process.isOfProcfile ? undefined : mainOf(process, module.namespace);
+        Calls.offer(process, module.namespace, main === undefined && !process.isOfProcfile);
         if (main === undefined) return;
         return main({
           name: process.host,
@@ -57,4 +59,5 @@ export const node: Part = {
     isJavaScript: true,
     patience: 1,
   },
+  begin: (run) => new Calls(run),
 };

@@ -12,6 +12,8 @@ export interface Additions {
   readonly daemons?: readonly ClusterDaemon[];
   /** Present if daemons without etcd need the model of whole hosts all the same. */
   readonly needsHosts?: true;
+  /** Kinds or URLs. */
+  readonly databases?: readonly string[];
   readonly procfile?: Servers["procfile"];
   /** The variables that were given for that Procfile or Compose file. */
   readonly environment?: Program["environment"];

@@ -173,6 +173,17 @@ export class Cluster {
   }
 
   /**
+   * Adds the installed server of a database, on a host that is named after its kind. It syncs each commit, takes any password, and is
+   * prepared once for all runs. Programs start after it, and find it by `DATABASE_URL`, `REDIS_URL` or `MONGODB_URI`.
+   *
+   * @param kind - `postgres`, `redis`, `mysql` or `mongodb`, or a URL that also names the user and the database
+   */
+  database(kind: string): Cluster {
+    const databases = [...(this.#additions.databases ?? []), String(kind)];
+    return this.#next(this.#options, { ...this.#additions, databases }, this.#properties);
+  }
+
+  /**
    * Runs a reducer of your own as a daemon, in copies on hosts of their own. Properties read its states with `now.states(definition)`.
    * docs/guides/reducer.md has an example.
    *

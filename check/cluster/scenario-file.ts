@@ -32,6 +32,7 @@ import {
 import { withPlugins } from "../../sim/simulation/index.js";
 import type { Additions } from "./additions.js";
 import { daemonFaults, daemonGroups, unitOfDaemon } from "./daemons.js";
+import { dependenciesIn, withDatabases } from "./databases.js";
 import { defaultFaults, withoutKinds } from "./default-faults.js";
 import { dependenciesAmong } from "./dependencies.js";
 import type { ClusterOptions, Settings } from "./options.js";
@@ -82,6 +83,7 @@ export function scenarioOf(
   options: ClusterOptions,
   additions: Additions,
 ): ScenarioFile & { readonly isUpdateImplied: boolean } {
+  if (additions.databases !== undefined) return scenarioOf(options, withDatabases(additions));
   const { faults } = options;
   if (typeof faults === "object" && faults !== null && "except" in faults) {
     refuseUnknownOptions("faults", faults, { except: true });
@@ -404,7 +406,10 @@ function linesOf(
             raw.without_etcd === true && !needsHosts,
           )
         : faultsOf(faults, String(duration), [...names, ...daemons.map(unitOfDaemon)]);
+  // The built-in client may write to the database itself.
+  const dependencies = raw.workload === undefined ? dependenciesIn(programs) : [];
   const options = {
+    ...(dependencies.length > 0 && { dependencies }),
     ...others,
     ...servedPorts(programs),
     duration,

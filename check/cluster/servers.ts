@@ -7,7 +7,13 @@ import {
   SERVER_UNIT,
 } from "../../sim/scenario/index.js";
 import type { ComposeVersions, Container } from "../compose/index.js";
-import { type Command, migrates, runsDatabase, type VersionedLine } from "../procfile/index.js";
+import {
+  type Command,
+  linesOfDatabases,
+  migrates,
+  runsDatabase,
+  type VersionedLine,
+} from "../procfile/index.js";
 import { readStart, type StartOptions } from "../project/index.js";
 import { type Candidate, candidateOfLine, candidatesOfCompose } from "./dependencies.js";
 import { type Program, pathOf } from "./programs.js";
@@ -158,6 +164,25 @@ export function serversOf(path: string, options: StartOptions): Parsed<Servers> 
   };
   const candidates = lines.filter(runsDatabase).map(candidateOfLine);
   return { ...read, value: { programs, procfile, candidates } };
+}
+
+/** Databases for the programs of a test, as the only lines of a Procfile. @throws TypeError if one is unknown or not installed */
+export function serversOfDatabases(
+  wanted: readonly string[],
+): Pick<Servers, "programs" | "procfile"> & { readonly variables: Program["environment"] } {
+  const { lines, variables } = linesOfDatabases(wanted);
+  const hosts = lines.map(({ host }) => host);
+  const names = lines.flatMap(({ suppliedAs = [] }) => suppliedAs);
+  const procfile = {
+    hosts,
+    supplied: hosts,
+    dependencies: hosts,
+    start_ms: FIRST_START_MS,
+    starts: lines.flatMap((line) => startsOf(line, line)),
+    folders: ["."],
+    ...(names.length > 0 && { local_names: names }),
+  };
+  return { programs: lines.map((line) => programOf(line, false)), procfile, variables };
 }
 
 function programOfContainer({

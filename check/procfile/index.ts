@@ -12,7 +12,7 @@ export { quotableOf, urlOf, withoutPassword } from "./database-url.js";
 export { defaultCommandIn, defaultLineOf, START_FILES } from "./default-lines.js";
 export type { Entries, Entry } from "./entries.js";
 export { foldersAbove, textAt } from "./folders.js";
-export { hostOf } from "./lines.js";
+export { hostOf, linesOfDatabases } from "./lines.js";
 export { absentKinds, namedDatabases, neededDatabases, portOfKind, variablesOf } from "./needs.js";
 export { migrates, runsDatabase } from "./release.js";
 export { installCommandFor, isInstalled, kindOf } from "./supplied.js";

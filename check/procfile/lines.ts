@@ -195,6 +195,30 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
   return { ok: true, value: [...prepared, ...databases], warnings };
 }
 
+/**
+ * The lines of databases without a Procfile, each named after its kind, and the variables that lead to them.
+ *
+ * @param wanted - kinds or URLs
+ * @throws TypeError if a kind is unknown, or its server is not installed
+ */
+export function linesOfDatabases(wanted: readonly string[]): {
+  readonly lines: readonly ProcfileLine[];
+  readonly variables: Variables;
+} {
+  try {
+    const supplied = wanted.map((each) => suppliedFor(each, {}));
+    const lines = supplied.map((each) => {
+      const { expanded: _, ...line } = lineOfSupplied(each, [], resolve("."), () => {});
+      return { ...line, host: each.kind };
+    });
+    return { lines, variables: Object.assign({}, ...supplied.map(({ variables }) => variables)) };
+  } catch (cause) {
+    if (!(cause instanceof LineError)) throw cause;
+    const { found, expected, advice } = cause.at("database", 1, "error");
+    throw new TypeError(`database: found ${found}, expected ${expected}. ${advice}`, { cause });
+  }
+}
+
 function lineOfSupplied(
   { kind, prepare, serve, names }: Supplied,
   earlier: readonly ProcfileLine[],

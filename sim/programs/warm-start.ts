@@ -53,9 +53,15 @@ export async function prepareStart(
   return (checks) => (prepared === null ? begin : warmed(begin, prepared))(setup, checks);
 }
 
+/** Whether the Procfile only stands for the databases beside the programs of a test. */
+const hasOnlyDatabases = ({ procfile }: ProgramSetup["scenario"]): boolean =>
+  procfile?.hosts.every((host) => procfile.supplied?.includes(host)) === true;
+
 function mayBeWarm({ scenario, seed, plan }: ProgramSetup): boolean {
   const { procfile, workload, programs = [], timeline, hosts } = scenario;
   const trial = trialOf(scenario);
+  // Their first start is not the user's, so no run needs to be cold.
+  if (hasOnlyDatabases(scenario)) return true;
   return (
     procfile !== undefined &&
     (procfile.start_ms !== undefined || procfile.migrates === true) &&
@@ -77,6 +83,12 @@ function mayBeWarm({ scenario, seed, plan }: ProgramSetup): boolean {
 function plainSetupOf({ scenario, paths, suspects }: ProgramSetup): ProgramSetup {
   const plain: ProgramSetup["scenario"] = {
     ...scenario,
+    hosts: scenario.hosts.map((host) =>
+      hasOnlyDatabases(scenario) && !scenario.procfile?.hosts.includes(host.name)
+        ? { ...host, present: false }
+        : host,
+    ),
+    script: undefined,
     duration: startTimeOf(scenario) + PATIENCE,
     faults: { kind: "plan", plan: NO_FAULTS },
     fileSystem: "ext4",

@@ -7,7 +7,7 @@ const AT_CALLS: readonly string[] = ["kill-at-call", "crash-at-call"];
 /** Keeps the default faults at calls away from the dependencies. A user's own budget stays as it is. */
 export function sparingDependencies(scenario: Scenario): Scenario {
   const { faults, hosts } = scenario;
-  const spared = scenario.procfile?.dependencies ?? [];
+  const spared = dependenciesOf(scenario);
   if (spared.length === 0 || faults.kind !== "budget" || !faults.budget.optional) return scenario;
   const isOwn = (index: number): boolean => !spared.includes(hosts[index]?.name ?? "");
   const allowances = faults.budget.allowances.map((each) =>
@@ -17,8 +17,11 @@ export function sparingDependencies(scenario: Scenario): Scenario {
 }
 
 /** The hosts whose code is not the user's. */
-export const dependenciesOf = ({ procfile }: Pick<Scenario, "procfile">): readonly string[] =>
-  procfile?.dependencies ?? [];
+export const dependenciesOf = ({
+  dependencies,
+  procfile,
+}: Pick<Scenario, "dependencies" | "procfile">): readonly string[] =>
+  dependencies ?? procfile?.dependencies ?? [];
 
 /** The hosts of the containers whose completion another one waits for. */
 export const jobsOf = (

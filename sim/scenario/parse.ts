@@ -227,6 +227,11 @@ function resolve(
       options.isRehearsal === true,
     ),
     ...resolveLocalhost(source, raw, hosts),
+    ...(raw.dependencies && {
+      dependencies: names
+        .hostList(["dependencies"], raw.dependencies)
+        .flatMap((node) => hosts[node]?.name ?? []),
+    }),
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
     ...resolveKubernetes(source, raw, hosts, names, includes),
   };

@@ -1,4 +1,5 @@
 import os from "node:os";
+import v8 from "node:v8";
 import { swap } from "../runtime/index.js";
 import { LOOPBACK } from "./network.js";
 
@@ -39,4 +40,25 @@ export function installMachine(): void {
     external: 0,
     arrayBuffers: 0,
   }));
+  // Libraries send these to their metrics or their database, so real values would make two runs of one seed differ.
+  const heap = {
+    ...zeroed(v8.getHeapStatistics()),
+    total_heap_size: USED_BYTES,
+    used_heap_size: USED_BYTES / 2,
+    heap_size_limit: 4 * GIB,
+    total_available_size: 3 * GIB,
+  };
+  const usage = { ...zeroed(process.resourceUsage()), maxRSS: USED_BYTES >> 10 };
+  const code = zeroed(v8.getHeapCodeStatistics());
+  swap(v8, "getHeapStatistics", () => ({ ...heap }));
+  swap(v8, "getHeapCodeStatistics", () => ({ ...code }));
+  swap(v8, "getHeapSpaceStatistics", () => []);
+  swap(process, "resourceUsage", () => ({ ...usage }));
+  swap(process, "availableMemory", () => 3 * GIB);
+  swap(process, "constrainedMemory", () => 0);
+  for (const name of ["getActiveResourcesInfo", "_getActiveHandles", "_getActiveRequests"])
+    swap(process, name, () => []);
 }
+
+const zeroed = (counts: object): Record<string, number> =>
+  Object.fromEntries(Object.keys(counts).map((name) => [name, 0]));

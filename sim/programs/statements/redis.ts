@@ -8,6 +8,7 @@ import {
   type Findings,
   type Mask,
   type Protocol,
+  remember,
   type Statement,
 } from "./protocol.js";
 import { KEPT_BYTES, type Reading, type Stream } from "./stream.js";
@@ -110,7 +111,13 @@ const scriptName = (sha: string): string =>
     .toLowerCase()
     .replace(/\d/g, (digit) => "ghijklmnop".charAt(Number(digit)));
 
-function statementOf(name: string, rest: readonly Buffer[], mask: Mask): Statement {
+/** @param scripts - by SHA-1, the beginning of each script that this connection has sent. A hash would tell a reader nothing */
+function statementOf(
+  name: string,
+  rest: readonly Buffer[],
+  mask: Mask,
+  scripts: Map<string, string>,
+): Statement {
   const words = rest.map((word) => valueText(word, mask) || '""');
   let pattern = withoutIds(words[0] ?? "");
   if (/^EVAL/.test(name)) {
@@ -118,7 +125,9 @@ function statementOf(name: string, rest: readonly Buffer[], mask: Mask): Stateme
     const hasSha = name.startsWith("EVALSHA");
     const sha = hasSha ? script.toString() : createHash("sha1").update(script).digest("hex");
     pattern = `${scriptName(sha)} ${words[1] === "0" ? "" : withoutIds(words[2] ?? "")}`;
-    words[0] = shortened(oneLine(words[0] ?? ""), hasSha ? 9 : SCRIPT_SHOWN);
+    const start = oneLine(words[0] ?? "").replace(/^--(?:\[\[)? ?/, "");
+    if (!hasSha) remember(scripts, sha, shortened(start, SCRIPT_SHOWN));
+    words[0] = scripts.get(sha) ?? shortened(start, 9);
   }
   const text = [name, ...words].join(" ");
   const beforePassword = PASSWORD_FOLLOWS.exec(text)?.[0];
@@ -132,6 +141,7 @@ function statementOf(name: string, rest: readonly Buffer[], mask: Mask): Stateme
 class RedisDecoder implements Decoder {
   /** A login has no statement. */
   readonly #awaited: { name: string; count: number; statement: Statement | undefined }[] = [];
+  readonly #scripts = new Map<string, string>();
   /** In RESP2, only this tells a published message from a reply. */
   #isSubscribed = false;
   /** A subscription is confirmed once for each channel, and the first confirmation answers it. */
@@ -148,7 +158,7 @@ class RedisDecoder implements Decoder {
       const name = valueText(first, mask).toUpperCase();
       const isLogin =
         name === "AUTH" || (name === "HELLO" && rest.some((word) => /^auth$/i.test(`${word}`)));
-      const statement = isLogin ? undefined : statementOf(name, rest, mask);
+      const statement = isLogin ? undefined : statementOf(name, rest, mask, this.#scripts);
       if (ENDS_PAIRS.test(statement?.shape.toUpperCase() ?? "")) throw new Error("no more pairs");
       enqueue(this.#awaited, { name, count, statement: statement && ask(statement) });
     }

@@ -152,7 +152,10 @@ export function tryPrograms(
   // Servers and tests make no claims, and have judges of their own.
   const untried =
     origin.scenario.workload === undefined && !runsGoTests(origin.scenario) ? programs : [];
-  const untested = programNames(untried.map(({ module }) => module)).flatMap((module) => {
+  // What prepares a database is no unit, and most runs begin after it.
+  const steps = origin.scenario.procfile?.starts?.flatMap((start) => start.steps) ?? [];
+  const untested = programNames(untried.map(({ module }) => module)).flatMap((module, i) => {
+    if (steps.some(({ command }) => command?.module === untried[i]?.module)) return [];
     const starts = ({ kind, data }: LogRecord) =>
       kind === "program.started" && factFields(kind, data).module === module;
     if (facts.some(starts) && onlyCrash(facts, module) === null) return [];

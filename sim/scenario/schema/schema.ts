@@ -443,6 +443,12 @@ const rareFields = {
     .describe(
       "JavaScript files, Go packages or executables in the scenario's folder, or containers. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
     ),
+  dependencies: z
+    .array(text)
+    .optional()
+    .describe(
+      "Hosts whose programs are not yours, such as a database. No fault aims at their calls",
+    ),
   localhost: z
     .record(z.string(), z.string())
     .optional()

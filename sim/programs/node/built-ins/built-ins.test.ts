@@ -140,6 +140,14 @@ test.for<[title: string, code: string, result: unknown]>([
     { same: 1, type: "integer", ms: 30, year: "2021", size: 3 },
   ],
   [
+    "the statistics of the heap and of the process do not change",
+    `const read = () => JSON.stringify([require("v8").getHeapStatistics(), process.resourceUsage(), process.availableMemory()]);
+    const before = read();
+    globalThis.kept = Array.from({ length: 300000 }, (_, i) => ({ i }));
+    return read() === before`,
+    true,
+  ],
+  [
     "marks, events and files have the simulated time",
     `performance.mark("a");
     await new Promise((done) => setTimeout(done, 3000));

@@ -108,14 +108,13 @@ export const MODULES: Readonly<Record<string, Members>> = {
     real: `${PERFORMANCE} createSlidingWindowHistogram timerify`,
   },
   process: {
-    simulated:
-      "abort chdir cpuUsage cwd emitWarning exit hrtime kill loadEnvFile memoryUsage threadCpuUsage umask uptime",
+    simulated: `abort chdir cpuUsage cwd emitWarning exit hrtime kill loadEnvFile memoryUsage threadCpuUsage umask uptime
+      _getActiveHandles _getActiveRequests availableMemory constrainedMemory getActiveResourcesInfo resourceUsage`,
     // In a thread, Node itself throws if those of the last line would change anything.
     harmless: `_fatalException _rawDebug _tickCallback assert getBuiltinModule nextTick openStdin ref setSourceMapsEnabled unref
       ${inForms("*UncaughtExceptionCaptureCallback", "add has set")}
       disconnect initgroups send setegid seteuid setgid setgroups setuid`,
-    real: `_getActiveHandles _getActiveRequests _linkedBinding availableMemory binding constrainedMemory dlopen
-      getActiveResourcesInfo getegid geteuid getgid getgroups getuid resourceUsage`,
+    real: "_linkedBinding binding dlopen getegid geteuid getgid getgroups getuid",
     refused: "_kill execve reallyExit",
   },
   // `sqlite.ts` keeps a database from reaching files, and gives it the simulated clock.
@@ -139,8 +138,8 @@ export const MODULES: Readonly<Record<string, Members>> = {
   v8: {
     harmless: `DefaultDeserializer DefaultSerializer Deserializer Serializer cachedDataVersionTag deserialize
       isStringOneByteRepresentation serialize setFlagsFromString stopCoverage`,
-    real: `${inForms("get*Statistics", "CppHeap Heap HeapCode HeapSpace")} GCProfiler getHeapSnapshot queryObjects
-      startCpuProfile startHeapProfile`,
+    simulated: inForms("get*Statistics", "Heap HeapCode HeapSpace"),
+    real: "getCppHeapStatistics GCProfiler getHeapSnapshot queryObjects startCpuProfile startHeapProfile",
     refused:
       "setHeapProfileNearHeapLimit setHeapSnapshotNearHeapLimit takeCoverage writeHeapSnapshot",
   },

@@ -89,12 +89,12 @@ export class RolloutLab {
     return [...hosts, "--policy", this.path("policy.yaml")];
   }
 
-  #shell(name: string): OpenSshShell {
+  shell(name: string): OpenSshShell {
     return new OpenSshShell({ host: name }, { config: paths.sshConfig });
   }
 
   async run(name: string, script: string): Promise<string> {
-    return (await this.#shell(name).run(script, { timeoutMs: 60_000 })).stdout;
+    return (await this.shell(name).run(script, { timeoutMs: 60_000 })).stdout;
   }
 
   onAll(script: string): Promise<string[]> {
@@ -103,7 +103,7 @@ export class RolloutLab {
 
   /** The status of a host; null if it doesn't answer. */
   async status(name: string): Promise<HostStatus | null> {
-    return (await readStatus(this.#shell(name), name)).status;
+    return (await readStatus(this.shell(name), name)).status;
   }
 
   /** The status of all hosts, once their members have a leader and can read. */

@@ -1,5 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parseNote, readStatus } from "../../adapters/twin/status/index.js";
+import { lostFrom } from "../../core/operate/rollout/index.js";
 import { LAB_APT, labDown, labPackage, labPlain, labUp } from "../lab/index.js";
 import { whyNot } from "./needs.js";
 import { Orrery, until } from "./program.js";
@@ -93,15 +95,33 @@ systemctl daemon-reload; systemctl start $name.socket $name`);
     await lab.onAll(`set -e; mkdir -p /disk/units/multi-user.target.wants /var/data; cd /disk/units
 printf '[Service]\\nExecStartPre=test -e /run/ok\\nExecStart=sleep infinity\\n' >fails.service
 printf '[Service]\\nExecStart=sleep infinity\\n' >by-hand.service
-ln -s ../fails.service multi-user.target.wants/
+printf '[Timer]\\nOnActiveSec=1d\\nUnit=systemd-tmpfiles-clean.service\\n' >by-hand.timer
+printf '[Service]\\nExecStart=sh -c "test -e /run/ok && tail -f /dev/null & exec sleep infinity"\\n' >boss.service
+ln -s ../fails.service ../boss.service multi-user.target.wants/
 touch /run/ok /run/reboot-required
-systemctl daemon-reload; systemctl start fails by-hand
+systemctl daemon-reload; systemctl start fails by-hand boss
 systemd-run systemd-socket-activate -l 8443 true
-mount -t tmpfs tmpfs /var/data`);
+systemd-run systemd-socket-activate -d -l 8125 true
+systemctl start by-hand.timer
+ip address add 10.5.0.1/24 dev host0; ip route add blackhole 10.8.0.0/16
+mount -t tmpfs tmpfs /var/data
+sleep 30`);
     const boots = lab.countBoots();
     const { code, detail } = await apply("reboot: { healthy: { within: 6s } }\n").finish();
-    for (const lost of ["fails.service", "by-hand.service", "mount /var/data", "port 8443"])
-      expect(detail).toContain(lost);
+    expect(detail).toMatch(/up before the update, but not now/);
+    const note = parseNote(await lab.run("h1", "cat /disk/rauc/orrery/note"));
+    const { status } = await readStatus(lab.shell("h1"), "h1", { baseline: true });
+    expect(status && lostFrom(note?.baseline, status)).toEqual([
+      "by-hand.service",
+      "by-hand.timer",
+      "fails.service",
+      "mount /var/data",
+      "program tail in boss.service",
+      "port 8443/tcp on ::",
+      "port 8125/udp on ::",
+      "address 10.5.0.1/24",
+      "route blackhole 10.8.0.0/16",
+    ]);
     expect([code, boots()]).toEqual([1, [1, 0]]);
   });
 });

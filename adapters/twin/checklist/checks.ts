@@ -7,7 +7,7 @@ import {
   threatToWayBack,
 } from "../../../core/operate/rollout/index.js";
 import type { HostStatus, MemberStatus } from "../../../core/operate/status/index.js";
-import { armedSlot, describeUnread } from "../../../core/operate/status/index.js";
+import { armedSlot, describeUnlisted, describeUnread } from "../../../core/operate/status/index.js";
 import { quorumOf } from "../../../core/rules/policy/index.js";
 import { listNames } from "../../../core/text/words/index.js";
 import { counted, groupBy } from "../../../core/view/index.js";
@@ -74,15 +74,16 @@ export function baseline({ config: { policy }, examined }: Evidence): Finding[] 
   return examined.filter(isDue).flatMap(({ host, status }): Finding[] => {
     const [detail] = describeUnread(status, ["baseline"]);
     if (detail !== undefined) return [{ host, result: "fails", text: "it cannot be read", detail }];
-    const text = "what runs, is mounted and listens now must do so afterwards";
+    const text = "its units, programs, ports, addresses, routes and mounts must be back afterwards";
     const lost = (status.notEnabled ?? []).filter((name) => !isIgnored(policy, name));
     const warning = `${listNames(lost)} ${lost.length === 1 ? "runs, but is" : "run, but are"} not enabled, so a reboot would halt the rollout; see systemctl enable, or reboot.healthy.ignore`;
-    return [
-      {
-        host,
-        ...(lost.length === 0 ? { result: "ok", text } : { result: "remark", text: warning }),
-      },
+    const unlisted = describeUnlisted(status.unlisted);
+    const remarks = [
+      ...(lost.length > 0 ? [warning] : []),
+      ...unlisted.map((part) => `its baseline leaves out ${part}`),
     ];
+    if (remarks.length === 0) return [{ host, result: "ok", text }];
+    return remarks.map((remark) => ({ host, result: "remark", text: remark }));
   });
 }
 

@@ -7,7 +7,7 @@ import { withoutSecrets, withoutUrlSecrets } from "../../../sim/secrets/index.js
 export const MARK = "@orrery";
 
 /** Linux counts the start of a process in hundredths of a second. */
-const TICK: Micros = 10_000;
+export const TICK: Micros = 10_000;
 
 interface Part {
   text: string;

@@ -7,7 +7,7 @@ import {
 } from "../../../core/operate/status/index.js";
 import { type RemoteShell, SshLoginError } from "../../clients/ssh/index.js";
 import { agentsOf } from "./agents.js";
-import { baselineOf } from "./baseline.js";
+import { baselineOf } from "./baseline/index.js";
 import { lockOf, memberOf } from "./etcd.js";
 import { inhibitorsOf } from "./inhibitors.js";
 import { Look, quotableMessage } from "./look.js";
@@ -17,7 +17,7 @@ import { SYSTEMS, type SystemStatus } from "./systems/index.js";
 import { isOtherTimer, unknownTimersOf } from "./timers.js";
 import { GUARD_UNIT, isInUse, unitStatus, unitsOf } from "./units.js";
 
-export interface ReadOptions extends Omit<ScriptOptions, "knownBoot"> {
+export interface ReadOptions extends Omit<ScriptOptions, "knownBoot" | "knownPackages"> {
   /** The last status of the host. It fills in what doesn't change and cannot always be read. */
   readonly last?: HostStatus | null | undefined;
 }
@@ -30,7 +30,11 @@ export async function readStatus(
 ): Promise<HostReading> {
   const { timeoutMs = 10_000, last = null } = options;
   try {
-    const script = statusScript({ ...options, knownBoot: last?.bootId });
+    const script = statusScript({
+      ...options,
+      knownBoot: last?.bootId,
+      knownPackages: last?.packages?.stamp,
+    });
     const { code, stdout, stderr } = await shell.run(script, { timeoutMs });
     const status = parseStatus(name, stdout);
     if (status !== null) return { name, status: completed(status, last) };

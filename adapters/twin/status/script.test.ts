@@ -11,7 +11,7 @@ const READS = [
   /^(?:rauc|rpm-ostree|bootc|rebootmgrctl|systemd-bless-boot) status\b/,
   /^systemd-sysupdate --offline --json=short list\b/,
   /^update_engine_client -status$/,
-  /^(?:rootdev -s|cgpt show|rpm -q|apt-config shell) /,
+  /^(?:rootdev -s|cgpt show|rpm -qa?|apt-config shell) /,
 ];
 
 /** Each host has these, also those that a look must not call. */

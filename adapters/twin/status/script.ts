@@ -1,6 +1,6 @@
 import { shellWord } from "../../clients/ssh/index.js";
 import { AGENT_SCRIPT, AGENT_UNITS } from "./agents.js";
-import { BASELINE_SCRIPT } from "./baseline.js";
+import { baselineScript } from "./baseline/index.js";
 import { EMBEDDING_UNITS, ETCD_UNITS } from "./etcd.js";
 import { ETCD_SCRIPT, moveLeaderCalls } from "./etcd-script.js";
 import { INHIBITOR_SCRIPT } from "./inhibitors.js";
@@ -15,8 +15,10 @@ export interface ScriptOptions {
   readonly timeoutMs?: number | undefined;
   /** Names or patterns of units to read, besides those of etcd and the agents. */
   readonly units?: readonly string[] | undefined;
-  /** Whether to read its services, mounts and ports too. */
+  /** Whether to read its baseline and its packages too. */
   readonly baseline?: boolean | undefined;
+  /** The stamp of a list of packages that need not be read again. */
+  readonly knownPackages?: string | undefined;
   /** Whether to try `sudo -n`. Default: true. */
   readonly sudo?: boolean | undefined;
   /** The ID of a boot whose predecessor's end is known, so that the journal need not be read again. */
@@ -69,7 +71,7 @@ export function statusScript(options: ScriptOptions = {}): string {
     `${systems.join("")}se :; fi`,
     `part units ${show} ${names}`,
     ...(units.length > 0 ? [`part chosen ${show} ${units.map(shellWord).join(" ")}`] : []),
-    ...(options.baseline ? [BASELINE_SCRIPT] : []),
+    ...(options.baseline ? [baselineScript(options.knownPackages ?? "")] : []),
     AGENT_SCRIPT,
     INHIBITOR_SCRIPT,
     ETCD_SCRIPT,

@@ -75,7 +75,11 @@ const noteSchema: z.ZodType<Note> = z.object({
   patch: z.string().exactOptional(),
   owesReboot: z.literal(true).exactOptional(),
   baseline: z
-    .object({ required: z.array(z.string()), optional: z.array(z.string()) })
+    .object({
+      required: z.array(z.string()),
+      optional: z.array(z.string()),
+      ephemeralFrom: z.int().exactOptional(),
+    })
     .exactOptional(),
   stopped: z.array(z.string()).exactOptional(),
   staysOn: z.string().exactOptional(),

@@ -161,7 +161,7 @@ export function rolloutCommand(): Command {
       `
 Without --apply, nothing is written on any host. Hosts need SSH, and root or sudo without a password.
 
-A host is healthy if it has the services, mounts and ports that it had before. Each group of the inventory keeps one
+A host is healthy if it has the units, ports, routes and mounts that it had. Each group of the inventory keeps one
 host in service, and its first host soaks for 10 minutes. A policy of one line patches each host before its reboot:
 
   install: apt-get update && apt-get -y dist-upgrade

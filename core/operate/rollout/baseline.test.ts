@@ -1,8 +1,21 @@
 import { expect, test } from "vitest";
 import { DAY, MINUTE, SECOND } from "../../kernel/index.js";
+import type { HostStatus } from "../status/index.js";
+import { idle } from "../status/testing/statuses.js";
+import { isIgnored, lostFrom, withKnownPackages } from "./baseline.js";
+import { DEFAULT_DRIVER_POLICY } from "./config.js";
 import { FakeHosts, packageHosts, rebooted, versions } from "./testing/hosts.js";
 
-const ALL = ["shop.service", "mount /srv", "port 443"];
+const ALL = [
+  "shop.service",
+  "backup.timer",
+  "program worker in app.service",
+  "mount /srv",
+  "port 443/tcp on ::",
+  "port 53/udp on ::",
+  "address 10.0.0.2/24",
+  "route default",
+];
 const PLAIN = { version: "" };
 
 const running = (required: readonly string[], optional: readonly string[] = []) => ({
@@ -28,7 +41,9 @@ test.each(ALL)("a reboot that loses %s halts after one host", (name) => {
 
 test("what the policy ignores may be gone", () => {
   const policy = { ignored: ["sho*", "port 443"] };
-  expect(losing("shop.service", "port 443").start(policy, PLAIN).finish().outcome).toBe("done");
+  expect(losing("shop.service", "port 443/tcp on ::").start(policy, PLAIN).finish().outcome).toBe(
+    "done",
+  );
   expect(losing("mount /srv").start(policy, PLAIN).finish().outcome).toBe("halted");
 });
 
@@ -166,4 +181,76 @@ test.each([
   } as const;
   expect(world.start(hooks, PLAIN).finish().outcome).toBe(end);
   expect(rebooted(world)).toBe(starts ? "h1 h2" : "h1");
+});
+
+test.each([
+  ["port 53/udp", "port 53/udp on ::", true],
+  ["port 53/tcp", "port 53/udp on ::", false],
+  ["port 5", "port 53/udp on ::", false],
+  ["app.service", "program worker in app.service", true],
+  ["route *", "route default", true],
+])("whether the policy's %s covers %s is %s", (pattern, name, covers) => {
+  expect(isIgnored({ ...DEFAULT_DRIVER_POLICY, ignored: [pattern] }, name)).toBe(covers);
+});
+
+function statusWith(more: Partial<HostStatus>): HostStatus {
+  const { status } = idle("h1", more);
+  if (status === null) throw new Error("an idle host has a status");
+  return status;
+}
+
+const local = (port: number): string => `port ${port}/tcp on 127.0.0.1`;
+
+test.each([
+  ["a random port has another number", [443, 5432, 9427], [40_000], "done"],
+  ["a random port has a high number", [443, 5432], [40_000, 50_000], "done"],
+  ["a port in the range has no successor", [443, 9427], [40_000], "halted"],
+  ["the new port succeeds one that is known to be random", [443, 17_311], [50_000], "halted"],
+  ["a port below the range is gone", [5432, 9427, 17_311], [40_000], "halted"],
+])(
+  "with a wide range of random ports, if %s, the rollout ends as expected",
+  (_, low, high, end) => {
+    const world = packageHosts(2);
+    const listening = (required: number[], optional: number[]) => ({
+      baseline: {
+        required: required.map(local),
+        optional: optional.map(local),
+        ephemeralFrom: 1024,
+      },
+    });
+    world.shows = ({ boots }) =>
+      boots === 0 ? listening([443, 5432, 17_311], [40_000]) : listening(low, high);
+    expect(world.start({}, PLAIN).finish().outcome).toBe(end);
+  },
+);
+
+test("a lost service stands for its programs, and what varies now is not lost", () => {
+  const { baseline } = running(["a.service", "program b in a.service", "route default"]);
+  const status = statusWith({ ...running([]), varying: ["route default"] });
+  expect(lostFrom(baseline, status)).toEqual(["a.service"]);
+});
+
+test("a part that can no longer be listed halts, and is not called lost", () => {
+  const world = packageHosts(2);
+  const blind = { ...running([]), unlisted: { route: "the host has no program ip" } };
+  world.shows = ({ boots }) => (boots === 0 ? running(["route default"]) : blind);
+  const { outcome, detail } = world.start({}, PLAIN).finish();
+  expect([outcome, rebooted(world)]).toEqual(["halted", "h1"]);
+  expect(detail).toContain("routes: the host has no program ip");
+});
+
+test("a rollout goes on whose first driver named ports only by their numbers", () => {
+  const world = packageHosts(2);
+  world.shows = () => running(["port 443"]);
+  const first = world.start({}, PLAIN);
+  world.runUntil(() => world.reboots.length > 0);
+  first.lifetime = 0;
+  world.shows = () => running(["port 443/tcp on 0.0.0.0"]);
+  expect([world.start({}, PLAIN).finish().outcome, rebooted(world)]).toEqual(["done", "h1 h2"]);
+});
+
+test("a list of packages is kept only while its stamp stays the same", () => {
+  const last = statusWith({ packages: { stamp: "1", installed: ["a 1 all"] } });
+  const next = (stamp: string) => withKnownPackages(statusWith({ packages: { stamp } }), last);
+  expect([next("1").packages, next("2").packages]).toEqual([last.packages, { stamp: "2" }]);
 });

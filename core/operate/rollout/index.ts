@@ -20,7 +20,7 @@
  */
 export { hindrance, threatToWayBack } from "./agents.js";
 export { keptSlot, lastUpdateIn, returnsAll, wayBackOf } from "./back.js";
-export { isIgnored } from "./baseline.js";
+export { isIgnored, lostFrom } from "./baseline.js";
 export {
   DEFAULT_DRIVER_POLICY,
   type DrainPolicy,

@@ -1,6 +1,7 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
 import { isNewer } from "../../rules/policy/index.js";
 import { bootedSlot, type HostStatus } from "../status/index.js";
+import { withKnownPackages } from "./baseline.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, HostLook, Note } from "./events.js";
 import {
@@ -50,7 +51,7 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     else wait(context, host, "answer", error, matters ? undefined : BYSTANDER_POLL);
     host.checkup.isRunning ||= isWatched(state, host);
   } else {
-    const { status } = reading;
+    const status = withKnownPackages(reading.status, host.status);
     const before = { status: host.status, note: host.note, silence: host.silence };
     sawClaim(context, host, claim);
     if (host.silence !== null) host.waiting = host.silence.waited;

@@ -5,6 +5,15 @@
  *
  * A log holds each status that differs from the one before in a fact `status.seen`.
  */
+export {
+  type Baseline,
+  type BaselinePart,
+  describeUnlisted,
+  type Listener,
+  listenerName,
+  type Packages,
+  parseListener,
+} from "./baseline.js";
 export { type StatusFact, UNREACHABLE } from "./facts.js";
 export {
   type HostIdentity,
@@ -17,7 +26,6 @@ export {
 export {
   type AgentStatus,
   armedSlot,
-  type Baseline,
   bootedSlot,
   downloadedSlot,
   fallbackSlot,

@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
+import type { Baseline, Packages, Unlisted } from "./baseline.js";
 import type { Unread } from "./unread.js";
 
 /** How a host installs and boots releases. `packages`: it has no slots, as Debian. `commands`: a rollout's policy says how. */
@@ -143,14 +144,6 @@ export interface RolloutTrace {
   };
 }
 
-/** What runs on a host, by names such as `shop.service`, `mount /srv` and `port 443`. */
-export interface Baseline {
-  /** These must be there after an update. */
-  readonly required: readonly string[];
-  /** Services that may end, or start only on demand. They must neither fail nor crash. */
-  readonly optional: readonly string[];
-}
-
 /** A service that systemd is about to restart, or has restarted less than `STEADY` ago. */
 export interface RestartedService {
   readonly name: string;
@@ -197,7 +190,13 @@ export interface HostStatus {
   readonly failedUnits: readonly string[];
   /** Only a driver reads it. Absent if it could not be read. */
   readonly baseline?: Baseline;
-  /** The required services of that baseline which no boot would start. Absent if there is none. */
+  /** The names of what comes and goes on a healthy host, and so is not in that baseline. Absent if there is none. */
+  readonly varying?: readonly string[];
+  /** The parts of a baseline that the host has no means to list, with the reasons. Absent if there is none. */
+  readonly unlisted?: Unlisted;
+  /** Read with the baseline. A patch may add, replace and remove packages, so none is required. */
+  readonly packages?: Packages;
+  /** The required units of that baseline which no boot would start. Absent if there is none. */
   readonly notEnabled?: readonly string[];
   /** The services that are not in that baseline because of a restart. Absent if there is none. */
   readonly restarted?: readonly RestartedService[];

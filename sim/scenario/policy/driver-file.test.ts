@@ -176,8 +176,19 @@ test.each([
 
 test("what a baseline may lose is named as people write it", () => {
   expect(
-    parse("reboot: { healthy: { ignore: [8080, /mnt/usb/, old, 'php*', a.service] } }"),
+    parse(
+      "reboot: { healthy: { ignore: [8080, /mnt/usb/, old, 'php*', a.service, b.timer, 53/udp, route default] } }",
+    ),
   ).toMatchObject({
-    ignored: ["port 8080", "mount /mnt/usb", "old.service", "php*", "a.service"],
+    ignored: [
+      "port 8080",
+      "mount /mnt/usb",
+      "old.service",
+      "php*",
+      "a.service",
+      "b.timer",
+      "port 53/udp",
+      "route default",
+    ],
   });
 });

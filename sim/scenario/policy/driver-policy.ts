@@ -126,12 +126,14 @@ function soakOf(
   return { soak: soak ?? USUAL_SOAK, canaries: [...inventory.values()] };
 }
 
-/** The name that a baseline has for a port, a path or a unit. */
+/** The name that a baseline has for a port, a path or a unit. Its own names stay as they are. */
 function baselineName(written: string | number): string {
   const text = String(written);
-  if (/^\d+$/.test(text)) return `port ${text}`;
+  if (/^\d+(?:\/(?:tcp|udp))?$/.test(text)) return `port ${text}`;
   if (text.startsWith("/")) return `mount ${text.replace(/(?<=.)\/$/, "")}`;
-  return /\.service$|\*$|^(?:port|mount) /.test(text) ? text : `${text}.service`;
+  return /\.(?:service|timer|socket)$|\*$|^(?:port|mount|program|address|route) /.test(text)
+    ? text
+    : `${text}.service`;
 }
 
 /** The groups of two or more hosts. Those of one host could never spare it. */

@@ -391,7 +391,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.healthy.ignore",
       means:
-        "the parts of the [baseline](rollout.md#the-baseline) that may be gone: services, paths of mounts and numbers of ports, also with `*`",
+        "the parts of the [baseline](rollout.md#the-baseline) that may be gone: units, paths of mounts, numbers of ports, or any name that a halt prints, also with `*`",
       ...GATE,
     },
     {

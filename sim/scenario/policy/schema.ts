@@ -30,7 +30,9 @@ const healthFields = {
   ...gateFields,
   ignore: oneOrMore(z.union([z.int().min(1).max(65_535), text]))
     .optional()
-    .describe("Services, mounts and ports that may be gone after the update"),
+    .describe(
+      "Units, programs, ports, addresses, routes and mounts that may be gone after the update",
+    ),
   for: duration.optional().describe("How long this must be so without a break. Default: 0"),
   tries: z
     .int()

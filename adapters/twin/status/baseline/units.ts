@@ -1,19 +1,13 @@
-/**
- * Reads what a host runs, and so must run after an update. Most of this file tells that from what comes and goes on a healthy
- * host, which would be a false alarm.
- */
-import { DAY, SECOND } from "../../../core/kernel/index.js";
-import { unescapeName } from "../../../core/models/systemd/index.js";
-import {
-  type HostStatus,
-  type RestartedService,
-  STEADY,
-} from "../../../core/operate/status/index.js";
-import type { Look } from "./look.js";
-import { type Unit, unitsOf } from "./units.js";
+/** The services, timers, sockets and mounts of a host, as systemd lists them. */
+import { DAY, SECOND } from "../../../../core/kernel/index.js";
+import { unescapeName } from "../../../../core/models/systemd/index.js";
+import { type RestartedService, STEADY } from "../../../../core/operate/status/index.js";
+import type { Look } from "../look.js";
+import { type Unit, unitsOf } from "../units.js";
+import type { Sorted } from "./sorted.js";
 
 const PROPERTIES =
-  "Id,UnitFileState,FragmentPath,ActiveState,SubState,Result,Type,BusName,WantedBy,RequiredBy,TriggeredBy,Restart,NRestarts,ExecMainStartTimestampMonotonic";
+  "Id,ControlGroup,UnitFileState,FragmentPath,ActiveState,SubState,Result,Type,BusName,WantedBy,RequiredBy,TriggeredBy,Restart,NRestarts,ExecMainStartTimestampMonotonic";
 
 /** The kernel's mounts, and those of sessions, snaps and containers. The script leaves them out, because a node has thousands. */
 const PASSING_MOUNTS =
@@ -22,41 +16,29 @@ const PASSING_MOUNTS =
 /** `SD_MESSAGE_UNIT_FAILURE_RESULT`, whose text is `shop.service: Failed with result 'exit-code'.` */
 const FAILURE_MESSAGE = "d9b373ed55a64feb8242e02dbe79a49c";
 
-/** The kernel lists the sockets that listen (0A) first, so sed ends before the connections, of which a proxy has many. */
-export const BASELINE_SCRIPT = `part active systemctl list-units --type=service,mount --state=active,reloading,activating,deactivating --plain --no-legend --full
+export const UNIT_SCRIPT = `part active systemctl list-units --type=service,timer,socket,mount --state=active,reloading,activating,deactivating --plain --no-legend --full
 names=$(printf '%s\\n' "$out" | sed -n 's/^ *\\([^ ]*\\.[a-z]*\\) .*/\\1/p' | grep -vxE '${PASSING_MOUNTS}')
 [ -z "$names" ] || (set -f; part baseline systemctl show -p ${PROPERTIES} -- $names
   case $out in *NRestarts=[1-9]*) part crashes journalctl -q -b --since=-${STEADY / SECOND}s -o cat _PID=1 MESSAGE_ID=${FAILURE_MESSAGE};; esac)
-part autofs grep ' autofs ' "$R/proc/mounts"
-for f in tcp tcp6; do
-  sed -n -e 's/^ *[0-9]*: [0-9A-F]*:\\(....\\) [0:]* 0A .*/\\1/p' -e t -e '1!q' "$R/proc/net/$f" 2>/dev/null
-done | part ports cat`;
+part autofs grep ' autofs ' "$R/proc/mounts"`;
 
 /** Logins start and end the first kinds. The last fail at some boots of a healthy host. */
 const PASSING_SERVICES = /^(?:user|user-runtime-dir|autovt)@|getty|-wait-online[.@]/;
-
-/** From here on, Linux chooses ports at random. */
-const EPHEMERAL_PORT = 32_768;
-
-/** The ports that change on a host with such a unit: forwarded X11, those of Ceph's daemons, and those of pods or of a cluster's resources. */
-const CHANGING_PORTS: readonly (readonly [unit: RegExp, from: number, to: number])[] = [
-  [/^sshd?[.@]/, 6_010, 6_099],
-  [/^ceph-/, 6_800, 7_568],
-  [/^(?:kubelet|k3s|rke2-|k0s|snap\.microk8s|pacemaker)/, 1, EPHEMERAL_PORT],
-];
 
 const PACEMAKER = "pacemaker.service";
 
 type Need = "required" | "optional" | "none";
 
-/** Returns nothing if the script was not asked for it. If it could not be read, the look gets the reason. */
-export function baselineOf(look: Look): Pick<HostStatus, "baseline" | "notEnabled" | "restarted"> {
-  if (!look.has("active")) return {};
-  const failed = ["active", "baseline"].find((part) => look.has(part) && !look.hasSucceeded(part));
-  if (failed !== undefined) {
-    look.miss("baseline", failed);
-    return {};
-  }
+interface Units extends Sorted {
+  /** The names of all services that are active. */
+  readonly services: readonly string[];
+  /** The services, timers and sockets that are active. */
+  readonly active: ReadonlyMap<string, Unit>;
+  readonly notEnabled: readonly string[];
+  readonly restarted: readonly RestartedService[];
+}
+
+export function readUnits(look: Look): Units {
   const all = unitsOf(look, "baseline");
   // Pacemaker moves what it has started to another host, where it may stay.
   const staysHere = (unit: Unit): boolean => !all.has(PACEMAKER) || startsAtBoot(unit);
@@ -67,19 +49,19 @@ export function baselineOf(look: Look): Pick<HostStatus, "baseline" | "notEnable
     .filter(([, unit]) => !isPassing(unit) && isJustRestarted(unit, look))
     .map(([name, unit]): RestartedService => ({ name, hasCrashed: hasCrashed(name, unit, look) }));
   const units = listed.filter(([, unit]) => !isInTransition(unit));
-  const services = units.filter(([name]) => name.endsWith(".service"));
-  const withNeed = (need: Need) => services.filter(([, unit]) => needOf(unit, look) === need);
+  const started = units.filter(([name]) => !name.endsWith(".mount"));
+  const withNeed = (need: Need) => started.filter(([, unit]) => needOf(unit, look) === need);
   const namesOf = (some: typeof units): string[] => some.map(([name]) => name);
   const required = withNeed("required");
   const mounts = units.flatMap(([name, unit]) => mountOf(name, unit, look) ?? []);
-  const notEnabled = namesOf(required.filter(([, unit]) => !startsAtBoot(unit)));
   return {
-    baseline: {
-      required: [...namesOf(required), ...mounts, ...portsOf(look, namesOf(services))],
-      optional: namesOf(withNeed("optional")),
-    },
-    ...(notEnabled.length > 0 && { notEnabled }),
-    ...(restarted.length > 0 && { restarted }),
+    required: [...namesOf(required), ...mounts],
+    optional: namesOf(withNeed("optional")),
+    varying: [],
+    services: namesOf(units).filter((name) => name.endsWith(".service")),
+    active: new Map(started),
+    notEnabled: namesOf(required.filter(([, unit]) => !startsAtBoot(unit))),
+    restarted,
   };
 }
 
@@ -152,14 +134,4 @@ function mountOf(name: string, unit: Unit, look: Look): string | undefined {
     // The folder of a container, or a snapshot of ZFS.
     /[0-9a-f]{64}|\/\.zfs\//.test(path);
   return comesAndGoes ? undefined : `mount ${path}`;
-}
-
-function portsOf(look: Look, services: readonly string[]): string[] {
-  const changing = CHANGING_PORTS.filter(([unit]) => services.some((name) => unit.test(name)));
-  const listening = look.text("ports").match(/^[0-9A-F]{4}$/gm) ?? [];
-  return [...new Set(listening.map((hex) => Number.parseInt(hex, 16)))]
-    .filter((port) => port < EPHEMERAL_PORT)
-    .filter((port) => changing.every(([, from, to]) => port < from || port > to))
-    .sort((a, b) => a - b)
-    .map((port) => `port ${port}`);
 }

@@ -36,7 +36,7 @@ export class ObservePerformer implements ObserveWorld {
   readonly #client: EtcdV3Client;
   readonly #valueLimit: number;
   readonly #secrets: Secrets;
-  #watch: { readonly id: number; readonly stream: WatchStream } | null = null;
+  #watch: (WatchEffect & { readonly stream: WatchStream }) | null = null;
   /** Id of a watch that waits for the login. */
   #opening = 0;
 
@@ -58,7 +58,9 @@ export class ObservePerformer implements ObserveWorld {
         if (this.#watch?.id === effect.id) this.close();
         return;
       case "watch-ask-progress":
-        if (this.#watch?.id === effect.id) this.#watch.stream.askProgress();
+        if (this.#watch?.id !== effect.id) return;
+        this.#watch.stream.askProgress();
+        void this.#proveQuiet(this.#watch, answer);
         return;
     }
   }
@@ -94,7 +96,20 @@ export class ObservePerformer implements ObserveWorld {
     }
   }
 
-  async #open({ id, prefix, startRevision }: WatchEffect, answer: Answer): Promise<void> {
+  /**
+   * Newer releases ignore a request for progress until the first revision of the watch exists (watchable_store.go of etcd 3.6). A read
+   * then shows that the watch has missed nothing. If it fails, the watch stays silent, and the observer connects again.
+   */
+  async #proveQuiet({ id, prefix, startRevision }: WatchEffect, answer: Answer): Promise<void> {
+    const read = await this.#client
+      .range({ key: prefixStart(prefix), count_only: true })
+      .catch(() => null);
+    const isQuiet = read !== null && revisionOf(read.header.revision) < startRevision;
+    if (isQuiet && this.#watch?.id === id) answer({ kind: "watch-progress", id, revision: 0 });
+  }
+
+  async #open(effect: WatchEffect, answer: Answer): Promise<void> {
+    const { id, prefix, startRevision } = effect;
     this.close();
     this.#opening = id;
     try {
@@ -121,7 +136,7 @@ export class ObservePerformer implements ObserveWorld {
         },
       },
     );
-    this.#watch = { id, stream };
+    this.#watch = { ...effect, stream };
   }
 
   #receive(id: number, response: WatchResponse, endpoint: string, answer: Answer): void {

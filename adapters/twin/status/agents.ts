@@ -58,7 +58,7 @@ for f in "$R"/usr/lib/zincati/config.d/*.toml "$R"/etc/zincati/config.d/*.toml "
   [ -e "$f" ] && echo "\${f#"$R"}=$(sed -n -e '/^ *\\[updates\\]/,/^ *\\[/s/^ *enabled *= *\\([a-z]*\\).*/\\1/p' -e 's/^ *updates\\.enabled *= *\\([a-z]*\\).*/\\1/p' "$f")"
 done 2>/dev/null | part zincati-conf cat
 any "$R"/etc/rpm-ostreed.conf && part rpm-ostreed-conf grep ^AutomaticUpdatePolicy= "$R/etc/rpm-ostreed.conf"
-any "$R"/etc/dnf && part dnf-conf grep -hs '^ *reboot *=' "$R"/etc/dnf/automatic.conf "$R"/etc/dnf/dnf5-plugins/automatic.conf
+any "$R"/etc/dnf && part dnf-conf grep -hs '^ *reboot *=' "$R"/usr/share/dnf5/dnf5-plugins/automatic.conf "$R"/usr/share/dnf5/dnf5-plugins/automatic.conf.d/*.conf "$R"/etc/dnf/dnf5-plugins/automatic.conf "$R"/etc/dnf/automatic.conf "$R"/etc/dnf/automatic.conf.d/*.conf
 have transactional-update && part transactional-conf grep -hs ^REBOOT_METHOD= "$R"/usr/etc/transactional-update.conf "$R"/etc/transactional-update.conf "$R"/etc/transactional-update.conf.d/*.conf
 have rebootmgrctl && part rebootmgr rebootmgrctl status
 f=$R/etc/systemd/system/nixos-upgrade.service
@@ -192,7 +192,7 @@ function unattendedUpgrades(look: Look, unit: Unit): Partial<AgentStatus> | null
   return timer("", "", apt.get("reboots") === "true", 25 * HOUR).read(look, unit);
 }
 
-/** `reboot` is `never`, `when-changed` or `when-needed` (dnf-automatic(8)). */
+/** `reboot` is `never`, `when-changed` or `when-needed` (dnf-automatic(8)). Any file counts, because dnf 4 and 5 read different ones. */
 function dnfAutomatic(look: Look, unit: Unit): Partial<AgentStatus> | null {
   return timer("", "", /= *when-/.test(look.output("dnf-conf"))).read(look, unit);
 }

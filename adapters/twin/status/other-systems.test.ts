@@ -41,6 +41,11 @@ test.each([
   ["transactional-update.timer", { "etc/transactional-update.conf": "REBOOT_METHOD=none" }, false],
   ["dnf-automatic.timer", { "etc/dnf/automatic.conf": "reboot = never" }, false],
   ["dnf5-automatic.timer", { "etc/dnf/automatic.conf": "reboot = when-needed" }, true],
+  [
+    "dnf5-automatic.timer",
+    { "etc/dnf/automatic.conf.d/50-site.conf": "reboot = when-needed" },
+    true,
+  ],
   ["nixos-upgrade.timer", { ...NIXOS_UNIT, "nix/start": "nixos-rebuild switch" }, false],
   ["nixos-upgrade.timer", { ...NIXOS_UNIT, "nix/start": "/nix/bin/shutdown -r +1" }, true],
   ["nixos-upgrade.timer", NIXOS_UNIT, true],
@@ -90,4 +95,12 @@ test.each([
 test("without a known update system, only a file can show the need of a reboot", () => {
   expect(statusOf({}).rebootDoubt).toBe("updates: no known update system");
   expect(statusOf({ files: { "run/reboot-required": "" } }).rebootDoubt).toBeUndefined();
+});
+
+test.each([
+  ['{"image":{"version":"8.1","imageDigest":"sha256:8"},"composefs":{"verity":"c0"}}', "bootc"],
+  ["null", "packages"],
+])("a host whose bootc says that it has booted %s is one of %s", (booted, system) => {
+  const bootc = `echo '{"status": {"booted": ${booted}}}'`;
+  expect(statusOf({ programs: { bootc, rpm: "" } }).system).toBe(system);
 });

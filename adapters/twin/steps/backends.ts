@@ -148,12 +148,14 @@ const bootc: Backend = {
     return `bootc switch ${isSigned ? "--enforce-container-sigpolicy " : ""}${target}; bootc upgrade`;
   },
   markGood: () => "true",
-  // `rollback` toggles here too. bootc has no command that only discards what is staged.
+  // `rollback` toggles here too. bootc has no command that only discards what is staged. With composefs there is no ostree either,
+  // but `rollback` discards it too (bootc_composefs/rollback.rs of bootc 023c658a).
   goBack: (
     slot,
     status,
   ) => `state() { state=$(bootc status --json --format-version=1); state=$(printf %s "$state" | tr -d ' \\n'); }
-state; case $state in *'"staged":{'*) ostree admin undeploy 0; state;; esac
+state; case $state in *'"staged":{'*)
+  case $state in *'"composefs":{'*) bootc rollback;; *) ostree admin undeploy 0;; esac; state;; esac
 case $state in *'"rollbackQueued":${isBooted(slot, status)}'*) bootc rollback;; esac`,
 };
 

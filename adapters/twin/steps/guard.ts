@@ -11,7 +11,7 @@ import type { Backend } from "./backends.js";
  */
 const WHICH_SLOT = `words() { tr ' ' '\\n' <"$R/proc/cmdline" | grep -E "^($1)="; }
 deployment() { [ -e "$R/run/ostree-booted" ] && ostree admin status | sed -n 's/^\\* [^ ]* \\([0-9a-f]*\\)\\..*/\\1/p' | grep .; }
-words 'rauc\\.slot|verity\\.usr' || deployment || { cat "$R/etc/os-release"; words 'root|roothash|mount\\.usr|usrhash'; }`;
+words 'rauc\\.slot|verity\\.usr|composefs' || deployment || { cat "$R/etc/os-release"; words 'root|roothash|mount\\.usr|usrhash'; }`;
 
 /** The unit knows only the usual folder. Another one is named by a file at the top of its file system. */
 const POINT = `if [ "$d" != "$R/var/lib/orrery" ]; then

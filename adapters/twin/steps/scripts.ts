@@ -103,11 +103,13 @@ export interface Seen {
 }
 
 /**
- * Nobody could answer a question of debconf. And `apt-get update` only warns of a mirror that it cannot reach, so the host would
- * be done without its patches. apt reads this file first, so the host's own settings win.
+ * Nobody could answer a question of debconf, or one of dpkg about a changed configuration file. And `apt-get update` only warns of a
+ * mirror that it cannot reach, so the host would be done without its patches. apt reads this file first, so the host's own settings win.
+ * `apt-get update` has no option to wait for its lock, which the daily update holds, also right after a boot.
  */
 const UNATTENDED = `export DEBIAN_FRONTEND=noninteractive
-[ -n "\${APT_CONFIG-}" ] || { echo 'APT::Update::Error-Mode "any";' >"$d/apt.conf" && export APT_CONFIG="$d/apt.conf"; } || true`;
+[ -n "\${APT_CONFIG-}" ] || { echo 'APT::Update::Error-Mode "any"; DPkg::Lock::Timeout "600"; DPkg::Options { "--force-confold"; };' >"$d/apt.conf" && export APT_CONFIG="$d/apt.conf"; } || true
+for _ in $(seq 120); do [ "$(systemctl is-active apt-daily.service 2>/dev/null)" = activating ] || break; sleep 5; done`;
 
 function commandOf(
   { step, after }: Change,

@@ -43,7 +43,9 @@ export const rpmOstree: System = {
 /** Hosts that boot container images. */
 export const bootc: System = {
   name: "bootc",
-  test: 'have bootc && any "$R"/run/ostree-booted "$R"/run/composefs',
+  // The files still tell if bootc cannot be asked, so that such a host is unread, and not one with packages.
+  test: `have bootc && { any "$R"/run/ostree-booted "$R"/run/composefs "$R"/run/composefs-booted ||
+  $limit ${BOOTC_STATUS} 2>/dev/null | tr -d ' \\n' | grep -q '"booted":{'; }`,
   script: `part bootc ${BOOTC_STATUS}`,
   read(look) {
     const status = fieldsOf(look.json("bootc")?.status);

@@ -11,6 +11,7 @@ import {
 import {
   type Broken,
   labelOf,
+  Overlap,
   type Property,
   type Runner,
   type Tested,
@@ -70,6 +71,8 @@ export interface Seeds {
   readonly for?: string | undefined;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
+  /** Most threads that run programs at a time. Default: one for each core, if the check is long enough to gain from them. */
+  readonly workers?: number | undefined;
   /** Check this seed only. */
   readonly seed?: number;
   /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
@@ -150,7 +153,10 @@ export async function checkProperties(
   options: Seeds & Calls & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number, hasFailed: boolean) => void = () => undefined,
 ): Promise<PropertyReport> {
-  const { signal, seed } = options;
+  const { signal, seed, workers } = options;
+  if (workers !== undefined && !(Number.isInteger(workers) && workers > 0))
+    throw new TypeError(`workers: found ${workers}, expected a whole number of at least 1`);
+  using overlap = new Overlap(workers);
   const faults = options.faults === "all" ? undefined : options.faults;
   const loaded = await loadWithFittingEngines(withChosen(scenario, options));
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
@@ -162,8 +168,9 @@ export async function checkProperties(
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(fitted, of));
   const planned: Runner = {
     size: 1,
+    widen: (workMs) => overlap.widen(workMs),
     run: (task, abort) =>
-      THIS_THREAD.run(
+      overlap.run(
         {
           ...task,
           plan:
@@ -172,7 +179,7 @@ export async function checkProperties(
         abort,
       ),
   };
-  const runner = faults === undefined ? THIS_THREAD : planned;
+  const runner = faults === undefined ? overlap : planned;
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
     ...seedsOf(scenario, options),

@@ -78,6 +78,7 @@ const CHECK_OPTIONS = {
   auditAt: true,
   spinAt: true,
   wholeSweep: true,
+  workers: true,
   bug: true,
   tested: true,
   out: true,

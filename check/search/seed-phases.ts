@@ -77,6 +77,7 @@ export class SeedPhases {
     return {
       size: seeds.size,
       startsCold: seeds.startsCold === true,
+      ...(seeds.widen && { widen: seeds.widen.bind(seeds) }),
       run: (task, signal) =>
         run({ ...task, triesPrograms: isTried(task), hashesFailure: triesPrograms }, signal),
     };

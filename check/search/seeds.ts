@@ -48,6 +48,8 @@ interface Track extends Turns {
   nextSeed: number;
   /** Whether no more of its verdicts count. */
   isDecided: boolean;
+  /** What its earliest seed without a verdict has thrown. */
+  thrown?: { readonly seed: number; readonly error: unknown };
 }
 
 /**
@@ -79,6 +81,8 @@ export class SeedLoop {
   readonly #from: number;
   readonly #lastSeed: number;
   #opening: Promise<void> | undefined;
+  /** Those of the present call of `run`. */
+  #lanes: Promise<void>[] = [];
   /** How many seeds of a subject with programs run before the next call of `run`. */
   #pausesAfter = NO_PAUSE;
   #isOpen = false;
@@ -103,14 +107,19 @@ export class SeedLoop {
   async run(pausesAfter = NO_PAUSE): Promise<SeedResult> {
     this.#pausesAfter = pausesAfter;
     this.#opening ??= this.#open(this.#subjects);
-    const lanes = Array.from({ length: this.#runner.size }, (_, i) => this.#runLane(i === 0));
+    this.#lanes = Array.from({ length: this.#runner.size }, (_, i) => this.#runLane(i === 0));
     try {
-      await Promise.all([this.#opening, ...lanes]);
+      await this.#opening;
+      // A lane may add further ones.
+      for (const lane of this.#lanes) await lane;
     } catch (error) {
       // The other lanes must not go on.
       this.#isStopped = true;
       throw error;
     }
+    // One run after the other, a failure would have ended the loop before a later seed could throw.
+    for (const { thrown, isDecided, tally } of this.#tracks)
+      if (thrown && !(isDecided && this.#from + tally.runs <= thrown.seed)) throw thrown.error;
     // After an interruption, the earlier seeds never come, but a failure that was found still counts.
     for (const track of this.#tracks) {
       const late = [...track.early.values()].sort((left, right) => left.seed - right.seed);
@@ -177,7 +186,8 @@ export class SeedLoop {
   #isYoung({ tally }: Track): boolean {
     const mayEndSoon =
       tally.subject.scenario.programs !== undefined && this.#options.keepGoing !== true;
-    const isCostly = this.#runner.startsCold === true && this.#tracks.length === 1;
+    const { startsCold, widen } = this.#runner;
+    const isCostly = (startsCold === true || widen !== undefined) && this.#tracks.length === 1;
     return (
       mayEndSoon &&
       isCostly &&
@@ -188,27 +198,47 @@ export class SeedLoop {
 
   /** Executes runs, one after the other, until the loop is over. */
   async #runLane(isFirst: boolean): Promise<void> {
-    const { signal } = this.#options;
-    try {
-      while (!this.#isOver && !this.#isPaused) {
-        const hasMore = (each: Track) =>
-          each.nextSeed <= this.#lastSeed &&
-          !this.#isHeld(each) &&
-          this.#options.isEnough?.(each.tally) !== true;
-        const track = nextTurn(this.#tracks, hasMore);
-        if (track !== null && !isFirst && this.#isYoung(track)) await sleep(ALONE.lookMs);
-        else if (track !== null) await this.#runSeed(track);
-        else if (this.#isOpen) return;
-        else await setImmediate();
-      }
-    } catch (error) {
-      if (signal?.aborted !== true) throw error;
+    while (!this.#isOver && !this.#isPaused) {
+      const hasMore = (each: Track) =>
+        each.nextSeed <= this.#lastSeed &&
+        !this.#isHeld(each) &&
+        this.#options.isEnough?.(each.tally) !== true;
+      const track = nextTurn(this.#tracks, hasMore);
+      if (track !== null && !isFirst && this.#isYoung(track)) await sleep(ALONE.lookMs);
+      else if (track !== null) await this.#runNext(track);
+      else if (this.#isOpen) return;
+      else await setImmediate();
     }
   }
 
-  async #runSeed(track: Track): Promise<void> {
-    const { keepGoing, signal } = this.#options;
+  async #runNext(track: Track): Promise<void> {
     const seed = track.nextSeed++;
+    try {
+      await this.#runSeed(track, seed);
+      this.#widen(track);
+    } catch (error) {
+      if (this.#options.signal?.aborted === true) return;
+      this.#isStopped = true;
+      if (seed < (track.thrown?.seed ?? Infinity)) track.thrown = { seed, error };
+    }
+  }
+
+  /** Adds the lanes that the runner has for the remaining seeds. */
+  #widen(track: Track): void {
+    const { tally, costMs, nextSeed } = track;
+    if (tally.subject.scenario.programs === undefined || this.#isYoung(track)) return;
+    // The first runs are slow, and a single one may be.
+    const seedMs = Math.min(costMs, tally.spentMs / Math.max(tally.runs, 1));
+    const workMs = Math.min(
+      seedMs * (this.#lastSeed - nextSeed + 1),
+      this.#deadlineMs - Date.now(),
+    );
+    const width = this.#isOver ? 0 : (this.#runner.widen?.(workMs) ?? 0);
+    while (this.#lanes.length < width) this.#lanes.push(this.#runLane(false));
+  }
+
+  async #runSeed(track: Track, seed: number): Promise<void> {
+    const { keepGoing, signal } = this.#options;
     track.hasBegun = true;
     // Until the run ends, the other lanes count it with its estimated cost.
     const estimateMs = track.costMs;

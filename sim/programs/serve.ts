@@ -101,6 +101,7 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
     });
   };
   port.on("message", async (request: ProgramRequest) => {
+    if (request.kind === "ping") return reply({ acts: [] });
     if (request.kind === "load" && request.program?.engine !== undefined) {
       const { engine } =
         parts.find((part) => part.engine?.runs(request.path, request.program)) ?? {};

@@ -3,8 +3,8 @@
  *
  *     check/search ── asks for runs ──▶ runners ──▶ judges ── verdicts ──▶ counts
  *
- * A subject is a scenario, perhaps with properties. A `Runner` is a `Pool` of threads or `THIS_THREAD`; `check` has
- * those for a queue and for real time.
+ * A subject is a scenario, perhaps with properties. A `Runner` is a `Pool` of threads, `THIS_THREAD` or an `Overlap`;
+ * `check` has those for a queue and for real time.
  */
 
 export { addTested, addWorkloads } from "./counts/add-tested.js";
@@ -133,6 +133,7 @@ export {
   simulateHosts,
 } from "./run.js";
 export { inOrder, type Job } from "./runners/in-order.js";
+export { Overlap } from "./runners/overlap.js";
 export { Pool } from "./runners/pool.js";
 export { type Runner, type RunTask, type Subject, THIS_THREAD } from "./runners/runner.js";
 export { impurityText } from "./runners/try-daemons.js";

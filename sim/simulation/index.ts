@@ -37,6 +37,8 @@ export {
   type HandedThread,
   handOverProgramThread,
   programThread,
+  SHARED_SLOT,
+  ThreadSlot,
 } from "./program-thread.js";
 export { pathsOf, programFilesOf } from "./programs.js";
 export { reseed } from "./reseed.js";

@@ -2,7 +2,7 @@ import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { ScriptStep } from "../scenario/index.js";
 import { latestEndOf } from "./overtime.js";
 import type { ProgramSetup, TimedAct } from "./program-protocol.js";
-import { programThread } from "./program-thread.js";
+import { type ProgramThread, SHARED_SLOT, type ThreadSlot } from "./program-thread.js";
 import { strideOf } from "./stride.js";
 
 /** Simulated time that one request to the programs' thread covers. */
@@ -34,11 +34,17 @@ export class ProgramActs {
   #isStuck = false;
   /** The steps of a test that the thread does not know yet. */
   #unsent: ScriptStep[] = [];
+  /** Whether the open request repeats the run from its start. */
+  #isRepeating = false;
 
-  /** @param taken - gets each act that is taken */
+  /**
+   * @param taken - gets each act that is taken
+   * @param slot - given to a run that overlaps with others, and so uses `whenReady`
+   */
   constructor(
     setup: Setup,
     private readonly taken?: TimedAct[],
+    private readonly slot?: ThreadSlot,
   ) {
     this.#setup = { ...setup, suspects: [], reseeds: [] };
   }
@@ -86,6 +92,21 @@ export class ProgramActs {
     return this.#isStuck ? until : this.#known;
   }
 
+  /**
+   * In a run that overlaps with others, begins the request that `take` would make for this time, or `fetchExactly` if `stopsAtNews`
+   * is given. They don't block once the promise has resolved. It changes nothing in the run.
+   */
+  whenReady(until: Micros, stopsAtNews?: boolean): Promise<void> | undefined {
+    const known = this.#known;
+    if (this.slot === undefined || this.#isStuck || known >= Math.min(until, this.#end)) return;
+    if (lastStuck !== null && lastStuck.key === this.#key()) return;
+    const thread =
+      stopsAtNews === undefined
+        ? this.#request(this.#sliceAfter(known))
+        : this.#request(until, stopsAtNews ? known : undefined);
+    return thread.isWorking ? thread.settled() : undefined;
+  }
+
   /** Puts the taken acts back. */
   rewind(): void {
     this.#acts = [...(this.taken?.splice(0) ?? []), ...this.#acts.slice(this.#next)];
@@ -97,7 +118,7 @@ export class ProgramActs {
     this.#setup = { ...this.#setup, reseeds: [...this.#setup.reseeds, { at, seed }] };
     [this.#acts, this.#next, this.#known, this.#isStuck] = [[], 0, at, false];
     // The thread has run ahead with the old seed.
-    programThread(null);
+    this.#threadFor(null);
   }
 
   /** Lets the programs go on until a time after the end of their scenario. @param at - the present */
@@ -110,7 +131,7 @@ export class ProgramActs {
     // The thread has passed the end of its simulation, so it is repeated from its start. It gives the acts after the present once more.
     this.#acts = this.#acts.filter(([time]) => time <= at);
     this.#known = Math.min(this.#known, at);
-    programThread(null);
+    this.#threadFor(null);
   }
 
   get #end(): Micros {
@@ -122,26 +143,39 @@ export class ProgramActs {
     this.#fetch(until);
     if (this.#known < until || this.#isStuck || until >= this.#end) return;
     // The thread works on the next slice while the caller follows this one.
-    programThread(this).post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
+    this.#threadFor(this).post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
+  }
+
+  #threadFor(owner: this | null): ProgramThread {
+    return (this.slot ?? SHARED_SLOT).threadFor(owner);
+  }
+
+  #key(): string {
+    return JSON.stringify([this.#known, { ...this.#setup, suspects: [], lastsUntil: undefined }]);
+  }
+
+  /** Posts nothing if the thread has the request already. */
+  #request(until: Micros, newsAfter?: Micros): ProgramThread {
+    const thread = this.#threadFor(this);
+    // If another run has used the thread meanwhile, this one is repeated from its start.
+    const setup = thread.owner === this ? null : this.#setup;
+    thread.owner = this;
+    this.#isRepeating ||= setup !== null;
+    const steps = setup === null ? this.#unsent : [];
+    this.#unsent = [];
+    const { lastsUntil } = this.#setup;
+    if (!thread.isBusy) thread.post({ kind: "run", setup, until, steps, lastsUntil, newsAfter });
+    return thread;
   }
 
   /** Fetches nothing if a turn seems endless, which the next attempt then watches. */
   #fetch(until: Micros, newsAfter?: Micros): void {
     const known = this.#known;
-    const key = (): string =>
-      JSON.stringify([known, { ...this.#setup, suspects: [], lastsUntil: undefined }]);
-    if (lastStuck !== null && lastStuck.key === key()) {
+    if (lastStuck !== null && lastStuck.key === this.#key()) {
       [this.#acts, this.#next, this.#isStuck] = [lastStuck.acts, 0, true];
       return;
     }
-    const thread = programThread(this);
-    // If another run has used the thread meanwhile, this one is repeated from its start.
-    const setup = thread.owner === this ? null : this.#setup;
-    thread.owner = this;
-    const steps = setup === null ? this.#unsent : [];
-    this.#unsent = [];
-    const { lastsUntil } = this.#setup;
-    if (!thread.isBusy) thread.post({ kind: "run", setup, until, steps, lastsUntil, newsAfter });
+    const thread = this.#request(until, newsAfter);
     const reply = thread.wait();
     if (typeof reply === "number") {
       this.#setup = { ...this.#setup, suspects: [...this.#setup.suspects, reply] };
@@ -154,11 +188,12 @@ export class ProgramActs {
         ? new Error(reply.error)
         : new EngineError(reply.error);
     }
-    this.#acts = setup === null ? reply.acts : reply.acts.filter(([at]) => at > known);
+    this.#acts = this.#isRepeating ? reply.acts.filter(([at]) => at > known) : reply.acts;
+    this.#isRepeating = false;
     this.#next = 0;
-    this.#known = reply.at ?? until;
     this.#isStuck = reply.isStuck === true;
-    if (this.#isStuck) lastStuck = { key: key(), acts: this.#acts };
+    if (this.#isStuck) lastStuck = { key: this.#key(), acts: this.#acts };
+    this.#known = reply.at ?? until;
   }
 
   #sliceAfter(known: Micros): Micros {

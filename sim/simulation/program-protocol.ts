@@ -69,6 +69,8 @@ export interface ProgramSetup {
 }
 
 export type ProgramRequest =
+  /** The reply shows that the thread has started. */
+  | { readonly kind: "ping" }
   /** Loads a program and what it imports, without running it. */
   | { readonly kind: "load"; readonly path: string; readonly program?: PluginSpec }
   /** Executes a run that the caller does not follow. `campaign/runners/whole-run.ts` defines the task and its result. */

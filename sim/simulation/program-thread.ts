@@ -149,6 +149,24 @@ export class ProgramThread {
     this.#port.postMessage(request);
   }
 
+  /** Whether `wait` would block. */
+  get isWorking(): boolean {
+    return this.isBusy && !this.isClosed && Atomics.load(this.#shared, SHARED.replied) === 0;
+  }
+
+  /** Lets the event loop run until the reply has come, or the thread makes no progress. `wait` must follow, and judges the latter. */
+  async settled(): Promise<void> {
+    const shared = this.#shared;
+    // Neither the thread nor `waitAsync` keeps the process alive.
+    this.#port.ref();
+    for (let looks = 0; this.isWorking && looks < TURN_LOOKS;) {
+      const before = Atomics.load(shared, SHARED.progress);
+      await Atomics.waitAsync(shared, SHARED.replied, 0, LOOK_MS).value;
+      looks = Atomics.load(shared, SHARED.progress) === before ? looks + 1 : 0;
+    }
+    this.#port.unref();
+  }
+
   /**
    * Returns the reply, or the number of a turn that seems endless. The thread is closed then.
    *
@@ -198,26 +216,37 @@ export class ProgramThread {
   }
 }
 
-let thread: ProgramThread | null = null;
+/** Has one thread at a time, which it starts when a run asks for it, and replaces when it is closed or worn. */
+export class ThreadSlot {
+  thread: ProgramThread | null = null;
 
-/** Returns the thread that all runs of the calling thread share. @param owner - who asks; its run is not interrupted */
-export function programThread(owner: object | null): ProgramThread {
-  if (thread !== null && !thread.isClosed && (owner === null || thread.owner !== owner)) {
-    if (thread.isBusy) thread.wait();
-    thread.owner = null;
-    if (thread.isWorn) thread.close();
+  /** @param owner - who asks; its run is not interrupted */
+  threadFor(owner: object | null): ProgramThread {
+    const { thread } = this;
+    if (thread !== null && !thread.isClosed && (owner === null || thread.owner !== owner)) {
+      if (thread.isBusy) thread.wait();
+      thread.owner = null;
+      if (thread.isWorn) thread.close();
+    }
+    if (this.thread === null || this.thread.isClosed) this.thread = new ProgramThread();
+    return this.thread;
   }
-  if (thread === null || thread.isClosed) thread = new ProgramThread();
-  return thread;
 }
+
+/** That of all runs of the calling thread that are given no other. */
+export const SHARED_SLOT: ThreadSlot = new ThreadSlot();
+
+/** Returns the thread of that slot. */
+export const programThread = (owner: object | null): ProgramThread => SHARED_SLOT.threadFor(owner);
 
 /** Gives away the thread that has only checked that programs load. That saves its next caller the second that a start takes. */
 export function handOverProgramThread(): HandedThread | null {
+  const { thread } = SHARED_SLOT;
   const isSpare = thread?.isUnused === true && !thread.isClosed && thread.owner === null;
-  return isSpare ? (thread?.handOver() ?? null) : null;
+  return isSpare ? thread.handOver() : null;
 }
 
 /** Makes it the thread of the caller's runs. */
 export function adoptProgramThread(handed: HandedThread): void {
-  thread = new ProgramThread(handed);
+  SHARED_SLOT.thread = new ProgramThread(handed);
 }

@@ -5,6 +5,7 @@ import type { TraceEvent } from "../../core/models/raft/index.js";
 import type { ServiceStimulus } from "../../core/models/update/index.js";
 import type { Action, Fault, FaultPlan, Scenario } from "../scenario/index.js";
 import type { SharedActs } from "./program-acts.js";
+import type { ThreadSlot } from "./program-thread.js";
 import type { Script } from "./script.js";
 
 /** Receives the records of a run, in the order of the log. */
@@ -82,6 +83,8 @@ export interface SimulationOptions {
   readonly lastsUntil?: Micros | undefined;
   /** Only `orrery run` has these. */
   readonly acts?: SharedActs | undefined;
+  /** @internal Where the programs of a run that overlaps with others have their thread. */
+  readonly slot?: ThreadSlot | undefined;
 }
 
 /**

@@ -139,7 +139,8 @@ class Sweeper implements SweepResult {
           (abort) =>
             runs.steps(group, this.#runner(abort)),
       );
-      const lanes = (): number => Math.min(runner.size, runsMax - sweep.runs);
+      // It uses the threads that the seeds have started.
+      const lanes = (): number => Math.min(runner.widen?.(0) ?? runner.size, runsMax - sweep.runs);
       for await (const step of inOrder(jobs, lanes, signal)) {
         this.#count(step);
         onSweep?.(sweep);

@@ -5,7 +5,7 @@ import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import type { Fault, Scenario, ScriptStep } from "../../scenario/index.js";
 import { whyPassProvesNoFix } from "../../scenario/index.js";
-import type { Run, RunObserver } from "../../simulation/index.js";
+import type { Run, RunObserver, SimulationOptions } from "../../simulation/index.js";
 import { Simulation, strideOf } from "../../simulation/index.js";
 import type { Measurement } from "../../verdict/index.js";
 import { isAgentExpiry } from "../counts/count-expiries.js";
@@ -144,9 +144,9 @@ function ofThisVersion({ scenario }: RunOrigin, verdict: RunVerdict): RunVerdict
   return verdict;
 }
 
-/** As {@link judge}, but pauses after each simulated second. It also yields the promises of a test, which the caller must await. */
+/** As {@link judge}, but pauses after each simulated second. The caller must await the promises that a test or a `slot` makes it yield. */
 export function* judging(
-  origin: RunOrigin,
+  origin: RunOrigin & Pick<SimulationOptions, "slot">,
   hashed: boolean,
   options: JudgeOptions,
 ): Generator<Promise<void> | undefined, RunVerdict> {
@@ -166,13 +166,20 @@ export function* judging(
       );
     }
     const running = run.watched ?? run.simulation;
-    for (let stop = run.nextStop; stop !== null && running.advance(stop); stop = run.nextStop)
-      yield;
+    const { simulation } = run;
+    const whenReady = (stop: Micros): Promise<void> | undefined =>
+      simulation instanceof Simulation && !simulation.isStopped
+        ? simulation.whenReady(Math.min(stop, simulation.endsAt))
+        : undefined;
+    for (let stop = run.nextStop; stop !== null; stop = run.nextStop) {
+      yield whenReady(stop);
+      if (!running.advance(stop)) break;
+    }
     const verdict = { ...run.verdict(hashed), ...(test && { script: test.script }) };
     const recovery = run.recoveryAfter(verdict);
     for (let stop = recovery?.nextStop ?? null; stop !== null; stop = recovery?.nextStop ?? null) {
-      run.simulation.advance(stop);
-      yield;
+      yield whenReady(stop);
+      simulation.advance(stop);
     }
     return withRecovery(verdict, recovery);
   } catch (error) {

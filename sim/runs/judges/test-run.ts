@@ -62,6 +62,8 @@ export class TestRun {
   #ending: PromiseSettledResult<unknown> | null = null;
   /** `PropertyMonitor.changes` when the waits were last polled. */
   #polled = -1;
+  /** Whether other runs have the event loop, so that only something real can have resumed the body. */
+  #isSuspended = false;
 
   /** @param nextStop - how far the run may advance; null once its verdict is known */
   constructor(
@@ -103,6 +105,7 @@ export class TestRun {
 
   /** Returns the number of the step. */
   act(text: string, does: TestAction): number {
+    if (this.#isSuspended) throw new PropertyMistake(FOREIGN);
     if (this.#ending !== null && does.kind !== "end")
       throw new PropertyMistake("during: the world was used after the end of its test");
     const simulation = this.#simulation;
@@ -127,6 +130,7 @@ export class TestRun {
 
   /** The wait is first polled after the actions before it have taken effect. */
   wait<Value>(wait: Wait<Value>): Promise<Value> {
+    if (this.#isSuspended) throw new PropertyMistake(FOREIGN);
     if (this.#promises.size >= WAITS_MAX)
       throw new PropertyMistake(
         `during: the test has waited ${WAITS_MAX} times, last in ${wait.text}; end its loop`,
@@ -146,7 +150,7 @@ export class TestRun {
    */
   *drive(test: TestProperty, needsCalm: boolean): Generator<Promise<void> | undefined> {
     const begin = beginOfTest(this.scenario);
-    while (this.at < begin) if (!this.#advance(begin, false)) return;
+    while (this.at < begin) if (!(yield* this.#advance(begin, false))) return;
     void Promise.allSettled([test.body(this)]).then(([ending]) => {
       this.#ending = ending;
     });
@@ -162,12 +166,16 @@ export class TestRun {
   }
 
   /** Advances until a wait has ended. Returns false if the run ends first. */
-  *#awaitAny(): Generator<undefined, boolean> {
+  *#awaitAny(): Generator<Promise<void> | undefined, boolean> {
     const waits = [...this.#open];
     const isWatching = waits.some((wait) => wait.isWatching);
     const deadline = Math.min(...waits.map((wait) => wait.deadline));
     const first = this.at + 1;
-    for (let until = first; this.#advance(until, isWatching); until = Math.max(deadline, first)) {
+    for (
+      let until = first;
+      yield* this.#advance(until, isWatching);
+      until = Math.max(deadline, first)
+    ) {
       if (this.#poll()) return true;
       if (this.at % SECOND === 0) yield;
     }
@@ -180,13 +188,18 @@ export class TestRun {
   }
 
   /** Returns whether the run goes on. @param stopsAtNews - whether to return at the first time at which `now` may change */
-  #advance(until: Micros, stopsAtNews: boolean): boolean {
+  *#advance(until: Micros, stopsAtNews: boolean): Generator<Promise<void>, boolean> {
     const simulation = this.#simulation;
     const most = this.nextStop();
     if (most === null) return false;
     let stop = Math.min(most, until, nextSecond(this.at));
-    if (simulation instanceof Simulation) stop = simulation.prepareAdvance(stop, stopsAtNews);
-    else if (stopsAtNews) stop = Math.min(stop, simulation.nextAt);
+    if (simulation instanceof Simulation) {
+      const ready = simulation.whenReady(stop, stopsAtNews);
+      this.#isSuspended = true;
+      if (ready !== undefined) yield ready;
+      this.#isSuspended = false;
+      stop = simulation.prepareAdvance(stop, stopsAtNews);
+    } else if (stopsAtNews) stop = Math.min(stop, simulation.nextAt);
     return this.#watched.advance(stop) && this.nextStop() !== null;
   }
 

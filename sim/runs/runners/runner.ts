@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { PluginError } from "../../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Micros } from "../../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../../scenario/index.js";
-import { loadPlugins } from "../../simulation/index.js";
+import { loadPlugins, type ThreadSlot } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import { judging, type RunEnd, type RunVerdict, verdictOf } from "../judges/judge.js";
 import { testAmong } from "../judges/test-run.js";
@@ -48,6 +48,11 @@ export interface Runner {
   readonly started?: number;
   /** Whether other machines help, so that even a few runs are worth starting side by side. */
   readonly isShared?: boolean;
+  /**
+   * Prepares for runs that would take so long one after the other, and returns how many of them it can execute at a time by now.
+   * Absent if that is always `size`.
+   */
+  widen?(workMs: number): number;
   /** Rejects if `signal` aborts before the run has ended, and with a `PropertyMistake`. */
   run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict>;
 }
@@ -74,17 +79,19 @@ interface Execution {
   readonly signal?: AbortSignal | undefined;
   /** Whether the programs' thread may judge. That blocks for the whole run, and the caller must watch for a property that hangs. */
   readonly mayDelegate?: boolean;
+  /** The run has the thread of this slot to itself, and lets other runs go on while that works. */
+  readonly slot?: ThreadSlot;
 }
 
 /**
- * Loads the code of a run, and judges it. Without a signal, the run does not pause: two runs of programs that took turns
- * would each begin again after every pause.
+ * Loads the code of a run, and judges it. Without a signal or a slot, the run does not pause: two runs of programs that took turns
+ * in one thread would each begin again after every pause.
  *
  * @throws PluginError if a plugin or a program cannot be loaded
  */
 export async function execute(
   task: RunTask,
-  { onProgress = () => {}, signal, mayDelegate = false }: Execution,
+  { onProgress = () => {}, signal, mayDelegate = false, slot }: Execution,
 ): Promise<RunVerdict> {
   const { scenario, seed, plan, ends, until = null, properties, tracedWord } = task;
   const loaded = await loadPlugins(scenario);
@@ -117,7 +124,12 @@ export async function execute(
   };
   // A run with a test can be repeated only once its steps are known.
   const repeated = testAmong(properties?.list) ? null : repeat(origin);
-  const seconds = judging(origin, false, { ends, until, tracedWord, properties: properties?.list });
+  const seconds = judging({ ...origin, slot }, false, {
+    ends,
+    until,
+    tracedWord,
+    properties: properties?.list,
+  });
   for (let step = seconds.next(), lookedMs = Date.now(); ; step = seconds.next()) {
     if (step.done === true) {
       const { script } = step.value;
@@ -127,6 +139,8 @@ export async function execute(
       };
     }
     if (step.value !== undefined) await step.value;
+    // The slot may have been given up meanwhile.
+    if (slot !== undefined) signal?.throwIfAborted();
     onProgress();
     if (signal === undefined || Date.now() - lookedMs < SLICE_MS) continue;
     await setImmediate(undefined, { signal });

@@ -71,7 +71,7 @@ export interface Seeds {
   readonly for?: string | undefined;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
-  /** Most threads that run programs at a time. Default: one for each core, if the check is long enough to gain from them. */
+  /** Most threads that run programs at a time. Default: one for each free core, if the check is long enough to gain from them. */
   readonly workers?: number | undefined;
   /** Check this seed only. */
   readonly seed?: number;

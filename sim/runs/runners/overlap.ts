@@ -1,4 +1,4 @@
-import { availableParallelism } from "node:os";
+import { availableParallelism, cpus } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { SHARED_SLOT, ThreadSlot } from "../../simulation/index.js";
 import type { RunVerdict } from "../judges/judge.js";
@@ -6,6 +6,11 @@ import { execute, type Runner, type RunTask, THIS_THREAD } from "./runner.js";
 
 /** A further thread starts for each such amount of work, because it needs over a second to load, and more to get warm. */
 const WORTH_A_THREAD_MS = 4_000;
+/** A core that idles for less than this share of the time is busy. */
+const IDLE_MIN = 0.25;
+
+/** Summed over the cores of the machine. */
+const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
 /**
  * Judges runs in this thread, as `THIS_THREAD` does, so properties and the body of a test can be closures. In a long series of seeds,
@@ -20,15 +25,19 @@ export class Overlap implements Runner, Disposable {
   readonly #own: ThreadSlot[] = [];
   readonly #starting = new Set<ThreadSlot>();
   readonly #busy = new Set<ThreadSlot>();
+  readonly #began = { atMs: performance.now(), idleMs: idleMs() };
 
-  /** @param threadsMax - most threads for programs */
-  constructor(private readonly threadsMax: number = availableParallelism()) {
+  /** @param threadsMax - most threads for programs. Default: a further one for each core that has idled during the check */
+  constructor(private readonly threadsMax?: number) {
     Overlap.#open++;
   }
 
   widen(workMs: number): number {
-    const wanted = Math.min(this.threadsMax - 1, Math.floor(workMs / WORTH_A_THREAD_MS));
-    while (Overlap.#open === 1 && this.#own.length < wanted) {
+    const wanted = Math.min(
+      (this.threadsMax ?? availableParallelism()) - 1,
+      Math.floor(workMs / WORTH_A_THREAD_MS),
+    );
+    while (Overlap.#open === 1 && this.#own.length < wanted && this.#hasFreeCore) {
       const slot = new ThreadSlot();
       slot.threadFor(null).post({ kind: "ping" });
       this.#own.push(slot);
@@ -38,6 +47,13 @@ export class Overlap implements Runner, Disposable {
     for (const slot of this.#starting)
       if (!slot.thread?.isWorking && !slot.thread?.isClosed) this.#starting.delete(slot);
     return 1 + this.#own.length - this.#starting.size;
+  }
+
+  /** On busy cores, a further thread only adds the cost of its start. A system that reports no idle time at all counts as free. */
+  get #hasFreeCore(): boolean {
+    if (this.threadsMax !== undefined || this.#began.idleMs === 0) return true;
+    const idleCores = (idleMs() - this.#began.idleMs) / (performance.now() - this.#began.atMs);
+    return idleCores >= this.#own.length + IDLE_MIN;
   }
 
   async run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {

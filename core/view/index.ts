@@ -103,6 +103,7 @@ export {
   lookUp,
   NO_LOG,
   nodeNames,
+  packageChangesIn,
   rolloutTitle,
   siteOf,
   type TypedFact,

@@ -26,18 +26,24 @@ export async function labPlain(settings: LabSettings, hosts: readonly LabHost[])
   await labUp(settings, hosts.length, () => {});
 }
 
-/** Publishes a version of the package `shop`, which has only a script that runs after its installation. */
+/** Publishes a version of the package `shop`, which has a script that runs after its installation, and perhaps a library. */
 export function labPackage(
   settings: LabSettings,
   hosts: readonly LabHost[],
   version: string,
   postinst: string,
+  hasLibrary = false,
 ): void {
   const control = `Package: shop\nVersion: ${version}\nArchitecture: all\nMaintainer: lab\nDescription: a test\n`;
   for (const { name } of hosts) {
     const folder = join(labPaths(settings).host(name), "disk/repository");
     place(folder, "source/DEBIAN/control", control);
     place(folder, "source/DEBIAN/postinst", `#!/bin/sh\n${postinst}\n`, 0o755);
+    if (hasLibrary) {
+      const libraries = join(folder, "source/usr/local/lib");
+      mkdirSync(libraries, { recursive: true });
+      run("gcc", "-shared", "-x", "c", "/dev/null", "-o", join(libraries, "libshop.so"));
+    }
     run("dpkg-deb", "--build", join(folder, "source"), join(folder, "shop.deb"));
     const bytes = readFileSync(join(folder, "shop.deb"));
     const digest = createHash("sha256").update(bytes).digest("hex");

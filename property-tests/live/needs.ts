@@ -16,6 +16,7 @@ type Needs =
   | "docker-compose"
   | "actionlint"
   | "rpm"
+  | "dnf"
   | "dpkg"
   | "ansible"
   | "go"
@@ -51,6 +52,11 @@ function missing(needs: Needs): string | null {
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (["tmux", "docker-compose", "actionlint", "ansible", "rpm", "dpkg"].includes(needs))
     return hasProgram(needs) ? null : `${needs} is not installed`;
+  if (needs === "dnf") {
+    const missing = ["dnf", "rpmbuild", "createrepo_c"].find((program) => !hasProgram(program));
+    if (missing !== undefined) return `${missing} is not installed`;
+    return process.getuid?.() === 0 ? null : "it needs root";
+  }
   if (needs === "loop-disks") return whyNoLoopDisks();
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";

@@ -61,6 +61,48 @@ describe.skipIf(whyNot("lab") !== null)("two hosts of Debian without slots", () 
     expect(boots()).toEqual([1, 1]);
   });
 
+  test("a new library is listed before, runs afterwards, and is in the report", async () => {
+    await lab.onAll(`set -e; mkdir -p /var/local /disk/units/multi-user.target.wants; cd /disk/units
+printf '[Mount]\\nWhat=/var/local\\nWhere=/usr/local\\nOptions=bind\\n' >usr-local.mount
+printf '[Unit]\\nRequiresMountsFor=/usr/local\\n[Service]\\nEnvironment=LD_PRELOAD=/usr/local/lib/libshop.so\\nExecStart=sleep infinity\\n' >till.service
+ln -s ../till.service multi-user.target.wants/; systemctl daemon-reload; systemctl start usr-local.mount`);
+    const install = `${APT} update && ${APT} -y dist-upgrade`;
+    labPackage(settings, lab.hosts, "3", "", true);
+    await lab.onAll(`${APT} update && ${APT} -y install shop && systemctl start till`);
+    labPackage(settings, lab.hosts, "4", "echo migrating; sleep 2", true);
+    await lab.run("h2", `${install} && systemctl restart till`);
+    writeFileSync(lab.path("policy.yaml"), `soak: 0s\ninstall: ${install}\n`);
+    await lab.onAll("touch /run/mark; sleep 0.1");
+    const preview = lab.rollout("--rehearse-for", "1ms");
+    expect(await preview.exit()).toBe(0);
+    expect(preview.output).toContain(
+      '"hosts":[{"host":"h1","packages":["shop 3 → 4"]},{"host":"h2","packages":[]}]',
+    );
+    expect(await lab.onAll(`${CHANGED} | grep -v '/var/tmp$'`)).toEqual(["", ""]);
+    const boots = lab.countBoots();
+    const patch = apply(`install: ${install}\n`);
+    expect(await patch.finish()).toMatchObject({ code: 0, done: 2 });
+    expect(patch.errorOutput).toContain("h1 | migrating");
+    expect(boots()).toEqual([1, 0]);
+    const mapped = "grep -ho 'libshop.*' /proc/[0-9]*/maps | sort -u";
+    expect(await lab.onAll(mapped)).toEqual(["libshop.so\n", "libshop.so\n"]);
+    const report = new Orrery("report", lab.path("log"), "--markdown");
+    await report.exit();
+    expect(report.output).toContain("| shop 3 → 4 | h1 |");
+    expect(report.output).toContain("| h2 | not changed |");
+  });
+
+  test("a service that has failed for good halts the patch at once, with its journal", async () => {
+    await lab.onAll(`printf '[Service]\\nExecStart=sh /run/stall\\n' >/run/systemd/system/stall.service
+echo 'exec sleep infinity' >/run/stall; systemctl daemon-reload; systemctl start stall`);
+    const install = "echo 'echo no licence; exit 1' >/run/stall; systemctl restart stall";
+    const patch = apply(`install: ${install}\n`, "--only", "h1");
+    const { code } = await patch.finish();
+    await lab.onAll("systemctl stop stall; systemctl reset-failed; rm /disk/rauc/orrery/note");
+    expect(code).toBe(1);
+    expect(patch.output).toMatch(/"rollout.journal".*no licence/);
+  }, 90_000);
+
   test("a mirror that does not answer halts the patch, until the policy accepts that", async () => {
     await lab.onAll("echo deb http://127.0.0.1:9/ ./ >/var/dead.list");
     const update = "apt-get -o Dir::Etc::SourceList=/var/dead.list -o Acquire::Retries=0 update";

@@ -15,6 +15,7 @@ import {
   gatesOf,
   type HostLook,
   type Note,
+  preview,
   type RolloutConfig,
   type RolloutEnded,
   type RolloutFact,
@@ -101,6 +102,8 @@ export class RehearsalModel {
   readonly #looks: readonly HostLook[];
   readonly #config: RolloutConfig;
   readonly #times: ModelTimes;
+  /** The hosts that need no patch. The model has no packages that would show that, so it only looks at them. */
+  readonly #patched: ReadonlySet<string>;
 
   /** @throws RangeError if the hosts cannot be modelled */
   constructor(looks: readonly HostLook[], config: RolloutConfig, durations: Durations) {
@@ -113,6 +116,10 @@ export class RehearsalModel {
     this.#looks = looks;
     this.#config = config;
     this.#times = modelTimes(durations);
+    const { hosts = [] } = config.patch === undefined ? {} : preview(looks, config);
+    this.#patched = new Set(
+      hosts.flatMap(({ host, standing }) => (standing === "done" ? host : [])),
+    );
   }
 
   /** The longest time that the update of one host takes if nothing fails. */
@@ -216,13 +223,16 @@ export class RehearsalModel {
     const to = this.#config.version === "" ? "" : releaseName(this.#config.version);
     const time = (kind: keyof ModelTimes) => paced(this.#times[kind], pace);
     const nodes = this.#looks.map((_, node) => node);
-    const own = nodes.filter((node) => !observed?.includes(this.#looks[node]?.reading.name ?? ""));
+    const own = nodes.filter((node) => {
+      const name = this.#looks[node]?.reading.name ?? "";
+      return !observed?.includes(name) && !this.#patched.has(name);
+    });
     const action = {
       ...({ kind: "rollout", to, hosts: nodes, retry, losePpm: 0, skipsWaits: true } as const),
       ...(patch !== undefined && { patch: { command: patch, release: PATCHED } }),
       policy: this.#policyFor(name),
       delay: time("command"),
-      ...(observed && { limit: own }),
+      ...(own.length < nodes.length && { limit: own }),
       ...(allowsDowngrade && { allowsDowngrade }),
       ...(name === "fails-late" && { simulatesWaitsFor: LATE + MINUTE }),
     };

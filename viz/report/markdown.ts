@@ -13,6 +13,7 @@ import {
 } from "../analysis/incident/index.js";
 import { toldFaults } from "../analysis/lanes/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
+import { changeOf } from "./change.js";
 import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { noteSubject } from "./notes.js";
@@ -50,6 +51,7 @@ export function formatMarkdown(
   const notes = (report.notes ?? []).map(
     (note) => `- ${escaped(noteSubject(note, clock))}: ${escaped(note.text)}`,
   );
+  const change = changeOf(timeline);
   const faults = toldFaults(timeline).map(({ from, to, text }) => [
     clock(from),
     to === null ? "end" : clock(to),
@@ -72,6 +74,14 @@ export function formatMarkdown(
           steps.length,
         )),
     ...remarksOf({ ...story, notKnown }).flatMap((one) => [`${escaped(capitalised(one))}.`, ""]),
+    ...(change === null ? [] : [`${escaped(change.title)}:`, ""]),
+    ...(change?.tables ?? []).flatMap(({ heads, rows }) =>
+      table(
+        heads,
+        rows.map((row) => row.map(escaped)),
+        rows.length,
+      ),
+    ),
     ...(notes.length === 0 ? [] : ["Notes:", "", ...notes, ""]),
     ...(others.length === 0 ? [] : ["Other problems:", "", ...limited(others), ""]),
     ...(earlier.length === 0 ? [] : ["Earlier:", "", ...earlier, ""]),

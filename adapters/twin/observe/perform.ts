@@ -101,9 +101,7 @@ export class ObservePerformer implements ObserveWorld {
    * then shows that the watch has missed nothing. If it fails, the watch stays silent, and the observer connects again.
    */
   async #proveQuiet({ id, prefix, startRevision }: WatchEffect, answer: Answer): Promise<void> {
-    const read = await this.#client
-      .range({ key: prefixStart(prefix), count_only: true })
-      .catch(() => null);
+    const read = await this.#client.range({ key: prefixStart(prefix) }).catch(() => null);
     const isQuiet = read !== null && revisionOf(read.header.revision) < startRevision;
     if (isQuiet && this.#watch?.id === id) answer({ kind: "watch-progress", id, revision: 0 });
   }

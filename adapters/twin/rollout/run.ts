@@ -12,6 +12,7 @@ import type {
 import { type LiveClock, LiveWorld, type Recorder } from "../../live/index.js";
 import { HostRecorder } from "../status/index.js";
 import type { DrivenHost, DrivenNodes } from "../steps/index.js";
+import { readJournals } from "./journals.js";
 
 /** `program` in the logs of rollouts. */
 export const ROLLOUT_PROGRAM = "orrery rollout";
@@ -61,7 +62,19 @@ export function runRollout(run: RolloutRun): Observable<RolloutFact> {
     );
     // The facts about hosts are those of `orrery observe`, so that the same readers understand them.
     const watcher = new HostRecorder(world, config.hosts, { gapFrom: 5 * MINUTE });
-    const driver = world.run("", machine, config, perform, (fact) => subscriber.next(fact));
+    const journals: Promise<void>[] = [];
+    const heard = (fact: RolloutFact): void => {
+      const failed = fact.kind === "rollout.failed" ? byName.get(fact.host) : undefined;
+      if (fact.kind === "rollout.failed" && failed !== undefined) {
+        const deliver = (read: RolloutStimulus[]): void => {
+          for (const journal of read) driver.deliver(journal, null);
+        };
+        journals.push(readJournals(failed, fact.detail).then(deliver).catch(fail));
+      }
+      if (fact.kind !== "rollout.ended" || journals.length === 0) subscriber.next(fact);
+      else void Promise.all(journals).then(() => subscriber.next(fact));
+    };
+    const driver = world.run("", machine, config, perform, heard);
     driver.deliver({ kind: "start" }, null);
     return requests.subscribe((stimulus) => driver.deliver(stimulus, null));
   }).pipe(takeWhile(({ kind }) => kind !== "rollout.ended", true));

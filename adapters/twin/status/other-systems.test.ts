@@ -104,3 +104,31 @@ test.each([
   const bootc = `echo '{"status": {"booted": ${booted}}}'`;
   expect(statusOf({ programs: { bootc, rpm: "" } }).system).toBe(system);
 });
+
+test.each([
+  [
+    "system.slice/shop.service",
+    "r-xp",
+    "/usr/lib/libssl.so.3 (deleted)",
+    "the old libssl.so.3 in shop.service",
+  ],
+  [
+    "system.slice/system-db.slice/db@1.service",
+    "r-xp",
+    "/usr/sbin/db;5f0a1b2c (deleted)",
+    "the old db in db@1.service",
+  ],
+  ["system.slice/shop.service", "r-xp", "/usr/lib/libssl.so.3", undefined],
+  ["system.slice/shop.service", "r--p", "/usr/lib/locale/locale-archive (deleted)", undefined],
+  ["system.slice/shop.service", "r-xp", "/memfd:jit (deleted)", undefined],
+  ["system.slice/shop.service", "r-xp", "/opt/shop/tmp/jna1.so (deleted)", undefined],
+  ["system.slice/docker-1.scope", "r-xp", "/usr/lib/libssl.so.3 (deleted)", undefined],
+  ["user.slice/user-0.slice/user@0.service", "r-xp", "/usr/lib/libssl.so.3 (deleted)", undefined],
+])("in %s, a mapping %s of %s needs a reboot for %s", (group, mode, path, reason) => {
+  const files = {
+    "proc/7/cgroup": `0::/${group}\n`,
+    "proc/7/maps": `7f00-7f10 ${mode} 00000000 fe:01 4711      ${path}\n`,
+  };
+  const { needsReboot, rebootFor, rebootDoubt } = statusOf({ programs: { dpkg: "" }, files });
+  expect([needsReboot, rebootFor, rebootDoubt]).toEqual([reason !== undefined, reason, undefined]);
+});

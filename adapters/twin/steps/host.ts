@@ -18,6 +18,7 @@ import { inTermsOf, withDigests } from "./digests.js";
 import { gateProblem, gateResult, gateScript } from "./gates.js";
 import { runLocally } from "./hooks.js";
 import { type Image, pinOf } from "./image.js";
+import { patchErrorIn, patchLinesScript } from "./patch-output.js";
 import {
   changeScript,
   claimScript,
@@ -32,6 +33,7 @@ import {
 const LOOK_MS = 15_000;
 const COMMAND_MS = 60_000;
 const GATE_MS = 30_000;
+const OUTPUT_MS = 1_000;
 
 /** The driver waits longer than a host's own time limit, so that it can tell a hung command from a lost connection. */
 const withMargin = (timeoutMs: number): number => Math.min(timeoutMs + 15_000, 2 ** 31 - 1);
@@ -54,6 +56,8 @@ interface Options {
   readonly lookTimeoutMs?: number;
   /** Agents that the host itself doesn't show, such as an operator of Kubernetes. */
   readonly agents?: readonly AgentStatus[];
+  /** Gets each line that the command of a patch prints. */
+  readonly printed?: (host: string, line: string) => void;
   /** The folder that stands for `/`. */
   readonly root?: string;
 }
@@ -193,6 +197,8 @@ export class DrivenHost {
     const script = changeScript(revealChange(change, this.#masked), this.#seen, image, limitMs);
     if (kind === "note" || kind === "reboot") return this.#write(script);
     if (kind !== "install") return this.#write(script, withMargin(limitMs));
+    if (change.step.kind === "install" && change.step.command !== undefined)
+      return this.#patch(script);
     if (image?.kind !== "file") return this.#write(script, stepTimeoutMs);
     for (const file of image.extensions ?? []) {
       const reply = await this.#write(
@@ -205,7 +211,38 @@ export class DrivenHost {
     return this.#write(script, stepTimeoutMs, image.path);
   }
 
-  async #write(script: string, timeoutMs = COMMAND_MS, input?: string): Promise<Changed> {
+  /** Passes the output on while the command runs. That of a quick command is fetched only if it fails. */
+  async #patch(script: string): Promise<Changed> {
+    const { stepTimeoutMs, printed } = this.#options;
+    const reply = this.#write(script, stepTimeoutMs, undefined, patchErrorIn);
+    if (printed === undefined) return reply;
+    for (let shown = 0; ;) {
+      const ended = await Promise.race([reply, sleep(OUTPUT_MS, null, { ref: false })]);
+      if (ended !== null && ended.result !== "failed" && (shown === 0 || ended.result !== "ok"))
+        return ended;
+      const text = await this.ask(patchLinesScript(shown));
+      const lines = typeof text === "string" ? text.split("\n").slice(0, -1) : [];
+      shown += lines.length;
+      // A bar of progress overwrites its line.
+      const last = lines
+        .map((line) => line.trimEnd().replace(/.*\r/s, ""))
+        .filter((line) => line !== "");
+      for (const line of last) printed(this.name, this.quotable(line));
+      if (ended !== null) return ended;
+    }
+  }
+
+  /** A line of a program on the host, short, and without secrets. */
+  quotable(line: string): string {
+    return quotableMessage(this.#masked.maskOutput(line));
+  }
+
+  async #write(
+    script: string,
+    timeoutMs = COMMAND_MS,
+    input?: string,
+    reasonIn = errorIn,
+  ): Promise<Changed> {
     const reply = { kind: "changed", host: this.name } as const;
     try {
       const { stdout, stderr } = await this.#run(script, {
@@ -218,7 +255,7 @@ export class DrivenHost {
         ...reply,
         result,
         error:
-          errorIn(this.#masked.maskOutput(said)) || (result === "failed" ? "no reason given" : ""),
+          reasonIn(this.#masked.maskOutput(said)) || (result === "failed" ? "no reason given" : ""),
       };
     } catch (error) {
       if (!(error instanceof SshError)) throw error;

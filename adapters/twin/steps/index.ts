@@ -15,6 +15,8 @@ export { gateName } from "./gates.js";
 export { DrivenHost } from "./host.js";
 export { type Image, type ImageFile, imageName, type Pin, pinOf } from "./image.js";
 export { DrivenNodes, listNodes } from "./nodes.js";
+export { PATCH_LOG } from "./patch-output.js";
+export { type Pending, readPending } from "./pending.js";
 export { type Premises, readPremises } from "./premises.js";
 export { DENIED, evictionCause, withoutSubject } from "./refusals.js";
 export { isInRegistry, resolveImage } from "./registry.js";

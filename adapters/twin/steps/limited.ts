@@ -13,6 +13,9 @@ export const GRACE_MS = 5_000;
 export const exitingOnTerm = (command: string): string =>
   `trap "trap : TERM; exit 143" TERM; ${command}`;
 
+/** The lines of a command that are copied into a file, which is in memory. */
+const COPIED_MAX = 50_000;
+
 const TIMED_OUT = "it did not end within";
 
 export const hasTimedOut = (output: string): boolean => output.startsWith(TIMED_OUT);
@@ -28,8 +31,14 @@ export const timedOut = (timeoutMs: number): string => `${TIMED_OUT} ${timeoutMs
  * would need space. An empty line follows the mark, because BusyBox's sed reads ahead.
  *
  * @param timeoutMs - null for no limit
+ * @param copy - a word of `sh` for a file that gets each line at once. If it cannot be written, the command goes on
  */
-export function limitedScript(command: string, timeoutMs: number | null): string {
+export function limitedScript(command: string, timeoutMs: number | null, copy?: string): string {
+  const upToMark =
+    copy === undefined
+      ? `sed '/^${EXIT} /q'`
+      : `{ n=0; while IFS= read -r line; do printf '%s\\n' "$line"; case $line in "${EXIT} "*) break;; esac
+    [ $((n += 1)) -gt ${COPIED_MAX} ] || printf '%s\\n' "$line" 2>/dev/null >>${copy}; done; }`;
   const seconds = Math.ceil((timeoutMs ?? 0) / 1_000);
   const isLate = timeoutMs === null ? "false" : `[ $(($(date +%s) - began)) -ge ${seconds} ]`;
   const limit = `if timeout -k 1 9 true 2>/dev/null; then limit='timeout -k ${GRACE_MS / 1_000} ${seconds}'
@@ -39,7 +48,7 @@ began=$(date +%s)
 out=$(exec 8>&- 9>&-; { $limit sh -ec ${shellWord(exitingOnTerm(command))} & wait $!; code=$?
   [ $code = 124 ] && ${isLate} && kill -s KILL -- -$! 2>/dev/null
   printf '\\n${EXIT} %s\\n\\n' $code; } 2>&1 </dev/null |
-  sed '/^${EXIT} /q' | tail -c 65536)
+  ${upToMark} | tail -c 65536)
 code=$(printf %s "$out" | sed -n '$s/^${EXIT} //p'); code=\${code:-1}; out=$(printf %s "$out" | sed '$d')
 case $code in 124 | 137 | 143) ! ${isLate} || out=${shellWord(timedOut(timeoutMs ?? 0))};; esac`;
 }

@@ -8,6 +8,7 @@ import { guardScript } from "./guard.js";
 import { hookVariables } from "./hooks.js";
 import type { Image, ImageFile } from "./image.js";
 import { limitedScript } from "./limited.js";
+import { PATCH_LOG_WORD } from "./patch-output.js";
 import { RESERVE, STORE } from "./store.js";
 import { syncScript } from "./sync.js";
 import { EXTENSIONS, REMOVE_OLD_UPLOADS, UPLOAD } from "./uploads.js";
@@ -165,6 +166,7 @@ export function changeScript(
       ? `if ${IS_INHIBITED}; then put note ${shellWord(seen.note)}; end stale; fi`
       : "";
   const isPatch = step.kind === "install" && step.command !== undefined;
+  const command = commandOf(change, seen, image);
   // A shutdown may end the command, which has not failed then.
   return `${WRITING}${step.kind === "install" ? source : ""}
 flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
@@ -172,14 +174,15 @@ flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
 ${yieldToLock}
 ${guardScript(change, seen, (step, status) => commandOf({ ...change, step }, { ...seen, status }, image))}
 has note ${before} || put note ${before}
+${isPatch ? `true 2>/dev/null >${PATCH_LOG_WORD}` : ""}
 umask 022; export R d image
-${limitedScript(commandOf(change, seen, image), isPatch ? null : timeoutMs)}
+${isPatch ? limitedScript(command, null, PATCH_LOG_WORD) : limitedScript(command, timeoutMs)}
 ${syncAfter(change, seen, timeoutMs)}
 umask 077
 [ $code = 0 ] || {
   [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown
   ${yieldToLock}
-  end failed "$(printf %s "$out" | tail -n 5)"
+  end failed "$(printf %s "$out" | tail -n ${isPatch ? 1_000 : 5})"
 }
 has note ${after} || put note ${after}; end ok`;
 }

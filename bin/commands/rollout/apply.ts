@@ -1,4 +1,4 @@
-import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
+import { filter, interval, lastValueFrom, type Observable, Subject, tap } from "rxjs";
 import { Recorder, realClock } from "../../../adapters/live/index.js";
 import {
   ROLLOUT_PROGRAM,
@@ -21,34 +21,40 @@ import { liveScreen } from "../../terminal/live-screen.js";
 import type { Notifier } from "./notifier.js";
 import type { RolloutPage } from "./page.js";
 import { HostTable } from "./screen.js";
-import { endingOf, printEnd, printFact } from "./text.js";
+import { endingOf, printEnd, printFact, printOutput } from "./text.js";
 
 /** The table counts down in seconds. */
 const REDRAW_MS = 1_000;
+
+/** A log whose time `at` was the time `openedMs` of the clock. */
+type RolloutLog = Recording & { readonly openedMs: number };
 
 export function openRolloutLog(
   path: string,
   hosts: readonly string[],
   image: Image | null,
-): Recording {
+): RolloutLog {
+  const openedMs = Date.now();
   const origin = {
     program: ROLLOUT_PROGRAM,
-    started: new Date().toISOString(),
+    started: new Date(openedMs).toISOString(),
     hosts,
     image: imageName(image),
   };
-  return openRecording(path, origin, () => {});
+  return { ...openRecording(path, origin, () => {}), openedMs };
 }
 
 /** Where the progress of a rollout goes. */
 interface Outputs {
-  readonly recording: Recording;
+  readonly recording: RolloutLog;
   readonly path: string;
   readonly json: boolean;
   readonly page?: RolloutPage | null;
   readonly notifier?: Notifier;
   /** For the log and the last line. */
   readonly rehearsedTime?: RehearsedTime | null;
+  /** The lines that patches print. */
+  readonly output?: Observable<readonly [host: string, line: string]>;
 }
 
 /** Runs the controller on real hosts. Each effect is in the log before it is carried out. Resolves to the exit code. */
@@ -56,10 +62,12 @@ export async function apply(
   hosts: readonly DrivenHost[],
   nodes: DrivenNodes | null,
   config: RolloutConfig,
-  { recording, path, json, page, notifier, rehearsedTime = null }: Outputs,
+  { recording, path, json, page, notifier, rehearsedTime = null, output }: Outputs,
 ): Promise<Ending> {
-  const recorder = new Recorder(recording.sink, recording.seq, recording.at);
-  const clock = realClock(recording.at);
+  // The log was opened before the rehearsal.
+  const at = recording.at + Math.max(0, Date.now() - recording.openedMs) * 1_000;
+  const recorder = new Recorder(recording.sink, recording.seq, at);
+  const clock = realClock(at);
   // Lines that come back through a pipe, as with tee, would land inside the table.
   const table = !json && process.stdout.isTTY ? new HostTable(config, page?.shown) : null;
   const screen = liveScreen({ enabled: table !== null });
@@ -86,7 +94,7 @@ export async function apply(
     hosts,
     nodes,
     machine: (table ?? page?.shown)?.machine ?? rolloutDriver,
-    config: { ...config, epoch: Date.now() * 1_000 - recording.at },
+    config: { ...config, epoch: Date.now() * 1_000 - at },
     rehearsedTime,
     recorder,
     clock,
@@ -101,6 +109,7 @@ export async function apply(
     if (waits !== null) void notifier?.post(stallNotice(config.version, waits), warn);
     redraw();
   });
+  redraws.add(output?.subscribe(([host, line]) => screen.above(() => printOutput(host, line))));
   redraws.add(() => screen.close());
   const ended = await lastValueFrom(
     facts.pipe(

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { type Command, Option } from "commander";
+import { Subject } from "rxjs";
 import { kubectlFor } from "../../../adapters/clients/kubernetes/index.js";
 import {
   checklistOf,
@@ -51,6 +52,7 @@ import { pinImage, readImage } from "./image.js";
 import { Notifier } from "./notifier.js";
 import { openPage, type RolloutPage } from "./page.js";
 import { patchOf } from "./patch.js";
+import { pendingOn, printPending, withUpToDate } from "./pending.js";
 import { readSaved, saveRehearsal } from "./saved.js";
 import { rehearseLive } from "./screen.js";
 import { SHORT_HELP } from "./short-help.js";
@@ -159,7 +161,7 @@ export function rolloutCommand(): Command {
     .addHelpText(
       "after",
       `
-Without --apply, nothing is written on any host. Hosts need SSH, and root or sudo without a password.
+Without --apply, nothing is changed on any host. Hosts need SSH, and root or sudo without a password.
 
 A host is healthy if it has the units, ports, routes and mounts that it had. Each group of the inventory keeps one
 host in service, and its first host soaks for 10 minutes. A policy of one line patches each host before its reboot:
@@ -265,7 +267,9 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     const out = command.getOptionValueSource("out") === "cli" ? flags.out : undefined;
     return simulateRollout(list, asked, rehearsing, flags, out);
   }
+  const output = new Subject<readonly [host: string, line: string]>();
   const options = {
+    printed: (host: string, line: string) => output.next([host, line]),
     image,
     commands,
     masked: rules.masked,
@@ -291,7 +295,8 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
       );
     }
     const forward = accepted.includes("unknown") ? withoutUnreachable(asked, ownLooks) : asked;
-    const config = back ? wayBack(asked, ownLooks) : forward;
+    const pending = await pendingOn(hosts, ownLooks, forward);
+    const config = back ? wayBack(asked, ownLooks) : withUpToDate(forward, pending);
     const drains = context === undefined ? null : await forecastDrains(context, ownLooks, drain);
     const drained = [...(drains ?? [])].flatMap(([name, { node }]) => (node === null ? [] : name));
     const steps = preview(looks, config, drained);
@@ -301,6 +306,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
       accepted,
     );
     printSteps(correctSteps(steps, checklist), looks, config, json);
+    printPending(pending, json);
     printChecklist(checklist, json);
     const isRefused = steps.ended?.outcome === "refused";
     if (!isRefused) enforce(checklist, flags.apply === true);
@@ -332,7 +338,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
       const rehearsed = isDue && hasAnswered && !back ? seen : config.rehearsed;
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
       if (flags.web) page = await openPage(config, rehearsal, flags);
-      const outputs = { recording, path: flags.out, json, page, notifier, rehearsedTime };
+      const outputs = { recording, path: flags.out, json, page, notifier, rehearsedTime, output };
       const waiver = drains !== null &&
         accepted.includes("drain") && { acceptedDrains: doubtedDrains(drains) };
       return await apply(hosts, nodes, { ...config, ...waiver, rehearsed }, outputs);

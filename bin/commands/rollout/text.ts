@@ -1,5 +1,5 @@
 import { printableJson } from "../../../adapters/terminal/index.js";
-import { BACKENDS } from "../../../adapters/twin/steps/index.js";
+import { BACKENDS, PATCH_LOG } from "../../../adapters/twin/steps/index.js";
 import { type TimedRollout, tookText } from "../../../core/checks/compare/index.js";
 import {
   type EndCause,
@@ -146,12 +146,25 @@ export function printRehearsal(rehearsal: Rehearsal, json: boolean): void {
 
 const NAMES = new HostNames();
 
+/** The width of the time before a fact. */
+const INDENT = " ".repeat(10);
+
+/** Prints a line of a package manager. It goes to standard error, so that the facts can be read alone. */
+export function printOutput(host: string, line: string): void {
+  console.error(`${INDENT}${printable(host)} | ${printable(line)}`);
+}
+
 /** Prints the progress of `--apply`. */
 export function printFact(fact: RolloutFact, json: boolean, time: Date = new Date()): void {
   const { kind, ...data } = fact;
   const told = { kind, host: "", data };
   if (json) printJson({ time: time.toISOString(), ...fact });
-  else if (!isMinorFact(told, NAMES)) {
+  else if (fact.kind === "rollout.journal") {
+    const lines = [`the journal of ${fact.unit} on ${fact.host} ends:`, ...fact.lines].map(
+      printable,
+    );
+    console.log(`${time.toTimeString().slice(0, 8)}  ${lines.join(`\n${INDENT}| `)}`);
+  } else if (!isMinorFact(told, NAMES)) {
     const gap = kind === "rollout.started" ? "\n" : "";
     console.log(`${gap}${time.toTimeString().slice(0, 8)}  ${factSentence(told, NAMES)}`);
   }
@@ -196,8 +209,10 @@ export function printEnd(
   console.log(`\n${lines.map(printable).join("\n")}`);
 }
 
-function adviceFor({ cause, back, version, detail }: RolloutEnded): string {
+function adviceFor({ cause, back, patches, version, detail }: RolloutEnded): string {
   if (cause === null) return "";
+  if (cause === "silent" && patches)
+    return `If its patch still runs, let that end, because a reset would leave packages half installed. Its output is in ${PATCH_LOG} there. Otherwise repair the host, or leave it out. Then the same command goes on.`;
   if (cause === "failed-late" && back) return "It is not healthy without that release either.";
   // A way back takes no --retry.
   if (back) return ADVICE[cause] === RETRY ? ADVICE.blocked : ADVICE[cause];

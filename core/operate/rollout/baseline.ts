@@ -105,7 +105,9 @@ export function baselineSymptom(
   const [unlisted] = describeUnlisted(status.unlisted, lost);
   if (unlisted !== undefined) return { detail: unlisted, isOwn: false, isUnknown: true };
   const were = lost.length === 1 ? "was" : "were";
-  return { detail: `${listNames(lost)} ${were} up before the update, but not now`, isOwn: true };
+  const detail = `${listNames(lost)} ${were} up before the update, but not now`;
+  const isFinal = lost.some((name) => status.failedUnits.includes(name));
+  return { detail, isOwn: true, ...(isFinal && { isFinal }) };
 }
 
 /** The baseline for the note of a new update. After trouble it includes the earlier one, which has what the host has lost. */

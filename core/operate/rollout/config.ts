@@ -96,6 +96,8 @@ export interface RolloutConfig {
   readonly version: string;
   /** Only without a version: a command that first patches each host in place. Nothing takes that back. */
   readonly patch?: string;
+  /** Hosts on which `patch` would install nothing. They are left alone, unless they need a reboot. */
+  readonly upToDate?: readonly string[];
   readonly policy: DriverPolicy;
   /** UTC in µs since 1970 at time 0 of the machine's clock. */
   readonly epoch: Micros;

@@ -67,6 +67,10 @@ export const rolloutDriver: Machine<
     wakeAt: null,
   }),
   step(state, stimulus, now, out) {
+    if (stimulus.kind === "journal") {
+      out.facts.push({ ...stimulus, kind: "rollout.journal" });
+      return;
+    }
     if (state.stage === "ended" || (state.stage === "new") !== (stimulus.kind === "start")) return;
     const context = { state, now, out };
     receive(context, stimulus);
@@ -84,7 +88,7 @@ export const rolloutDriver: Machine<
   },
 };
 
-function receive(context: Context, stimulus: RolloutStimulus): void {
+function receive(context: Context, stimulus: Exclude<RolloutStimulus, { kind: "journal" }>): void {
   const { state, now, out } = context;
   const { driver, version, hosts, epoch, policy } = state.config;
   const named = (name: string) =>

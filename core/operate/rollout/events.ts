@@ -2,6 +2,7 @@ import type { Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
 import type { MovedWorkload, Outlook } from "../../models/kubernetes/index.js";
 import type { Baseline, HostReading, NodeReading } from "../status/index.js";
 import type { Gate, Hook, HookTime } from "./config.js";
+import type { PackageChange } from "./packages.js";
 import type { Resident } from "./residents.js";
 
 /**
@@ -278,12 +279,21 @@ export interface GateResult {
   readonly startedAgo?: Micros;
 }
 
+/** The last lines of a unit for which the update of a host has failed. */
+interface Journal {
+  readonly host: string;
+  readonly unit: string;
+  readonly lines: readonly string[];
+}
+
 export type RolloutStimulus =
   | { readonly kind: "start" }
   /** Begin no further host, finish those that have rebooted, and end. */
   | { readonly kind: "stop" }
   | ({ readonly kind: "steer" } & Steer)
   | ({ readonly kind: "looked" } & HostLook)
+  /** It is only passed on as a fact, also after the end. */
+  | ({ readonly kind: "journal" } & Journal)
   | ({ readonly kind: "checked"; readonly host: string } & GateResult)
   | {
       readonly kind: "hooked";
@@ -387,6 +397,14 @@ export type RolloutFact =
   | ({ readonly kind: "rollout.steered"; readonly version: string } & Steer)
   | ({ readonly kind: "rollout.step"; readonly step: Step["kind"] } & OfHost)
   | ({ readonly kind: "rollout.installed"; readonly took: Micros | null } & OfHost)
+  /** What the command of a patch has changed. `untried`: the names of those that earlier hosts have only in other versions. */
+  | {
+      readonly kind: "rollout.packages";
+      readonly host: string;
+      readonly changes: readonly PackageChange[];
+      readonly untried: readonly string[];
+    }
+  | ({ readonly kind: "rollout.journal" } & Journal)
   /** `took`: from the reboot to the first answer of the new boot. */
   | ({ readonly kind: "rollout.booted"; readonly took: Micros | null } & OfHost)
   /** `took`: from that answer until the gates began to pass. */

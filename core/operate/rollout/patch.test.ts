@@ -216,3 +216,60 @@ test("a patch waits if another member of etcd fails while its host leaves servic
     expect.objectContaining({ kind: "rollout.waiting", reason: "quorum" }),
   );
 });
+
+/** Each host has libssl3 1.0, until its patch brings the version that `published` names. */
+function withPackages(world: FakeHosts, published: (host: string) => string): void {
+  const versions = new Map<string, string>();
+  world.patch = ({ name }) => {
+    versions.set(name, published(name));
+    return "";
+  };
+  world.shows = ({ name }) => {
+    const version = versions.get(name) ?? "1.0";
+    return {
+      packages: { stamp: version, installed: ["bash 5 amd64", `libssl3 ${version} amd64`] },
+    };
+  };
+}
+
+test("a patch reports its packages, and a version that no earlier host has tried", () => {
+  const world = fleet();
+  withPackages(world, (host) => ({ h1: "1.1", h2: "1.2" })[host] ?? "1.0");
+  const driver = world.start({}, PATCH);
+  driver.finish();
+  const told = driver.facts.filter((fact) => fact.kind === "rollout.packages");
+  expect(told).toMatchObject([
+    { host: "h1", changes: [{ name: "libssl3", from: "1.0", to: "1.1" }], untried: [] },
+    { host: "h2", changes: [{ name: "libssl3", from: "1.0", to: "1.2" }], untried: ["libssl3"] },
+    { host: "h3", changes: [], untried: [] },
+  ]);
+});
+
+test("a host without pending packages is left alone, unless it needs a reboot", () => {
+  const world = fleet();
+  world.shows = ({ name, boots }) => ({ needsReboot: name === "h2" && boots === 0 });
+  const ended = world.start(HOOKS, { ...PATCH, upToDate: ["h1", "h2"] }).finish();
+  expect(ended).toMatchObject({ outcome: "done", done: 3 });
+  expect(steps(world)).toBe("h2 out, h2 install, h2 reboot, h2 in, h3 out, h3 install, h3 in");
+});
+
+test("a host without pending packages is no canary", () => {
+  const world = fleet();
+  world.start({ soak: HOUR }, { ...PATCH, upToDate: ["h1"] });
+  world.runUntil(() => world.now > 30 * MINUTE || steps(world).includes("h3"));
+  expect(steps(world)).toBe("h2 install");
+});
+
+test.each([
+  [["shop.service"], MINUTE],
+  [[], 10 * MINUTE],
+])("with the failed units %j, a lost service halts within %d µs", (failedUnits, within) => {
+  const world = fleet();
+  world.shows = ({ name }) =>
+    steps(world).includes(name)
+      ? { baseline: { required: [], optional: [] }, failedUnits }
+      : { baseline: { required: ["shop.service"], optional: [] } };
+  expect(world.start({}, PATCH).finish().cause).toBe("unhealthy");
+  expect(world.now).toBeLessThan(within);
+  expect(world.now).toBeGreaterThan(within / 10);
+});

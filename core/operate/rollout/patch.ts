@@ -16,6 +16,9 @@ const BREAK_MAX: Micros = DAY;
 /** Takes a host out of service, and runs the command. One that has had no result is run again, so that no package stays half installed. */
 export function installPatch(subject: Subject, note: Note, command: string): void {
   if (note.phase === "prepared" && !(isTakenOut(subject, note) && mayGo(subject, note))) return;
+  const installed = subject.status.packages?.installed;
+  if (note.phase === "prepared" && installed !== undefined)
+    subject.host.update.packagesBefore = installed;
   const out = withStopped(note, subject.status);
   const step = { kind: "install", version: "", slot: "", command } as const;
   change(subject, step, { ...out, phase: "installing" }, { ...out, phase: "installed" });

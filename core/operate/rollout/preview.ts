@@ -12,6 +12,7 @@ import {
   isObserved,
   isStoring,
   leftBecause,
+  needsNoPatch,
   standingOf,
 } from "./state.js";
 import { keepBootable, spareSlot } from "./steps.js";
@@ -75,6 +76,7 @@ export function preview(
     if (standing === "left") return `left as it is: ${leftBecause(state, host)}`;
     if (standing === "done" && isStoring(host))
       return "check its health, start its soak time again";
+    if (standing === "done" && needsNoPatch(state, host)) return "has no pending packages";
     if (standing === "done" && config.patch !== undefined)
       return "was patched earlier in this rollout";
     if (standing === "done") return "nothing to do";

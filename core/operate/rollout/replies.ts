@@ -4,6 +4,7 @@ import { bootedSlot, type HostStatus } from "../status/index.js";
 import { withKnownPackages } from "./baseline.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, HostLook, Note } from "./events.js";
+import { tellPackages } from "./packages.js";
 import {
   type Context,
   failureOf,
@@ -73,6 +74,7 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
       host.update.stuckSince = null;
       host.trial.healthySince = null;
       host.trial.unjudgedSince = null;
+      delete host.trial.brokenSince;
       host.trial.boots = host.note?.phase === note?.phase ? host.trial.boots + 1 : 0;
       host.waiting = null;
     }
@@ -89,6 +91,7 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
       );
     }
     host.note = note;
+    tellPackages(context, host);
     const failure = failureOf(state, host);
     if (failure !== null && host.soak.lateFailure === null && host.update.failure === null) {
       const isByGuard = parseReason(failure.detail) === "guard";

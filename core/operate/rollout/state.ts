@@ -145,6 +145,14 @@ function hasFallenBack(status: HostStatus, { version, from }: Note): boolean {
   return version !== "" && status.version !== version && bootedSlot(status)?.name === from;
 }
 
+/** Whether a patch leaves a host alone. One that has failed before must be judged again. */
+export function needsNoPatch(state: DriverState, { name, status, note }: Tracked): boolean {
+  if (status === null || !state.config.upToDate?.includes(name)) return false;
+  if (status.needsReboot || status.rebootDoubt !== undefined) return false;
+  if (note === null) return true;
+  return !isOfRollout(state, note) && isPatched(note) && lateFailureIn(note) === null;
+}
+
 /** `left`: the host is only looked at, keeps a newer release, may or may not need a reboot, or has no slot to go back to. */
 export type HostProgress = "unknown" | "todo" | "updating" | "done" | "failed" | "left";
 
@@ -164,6 +172,7 @@ export function standingOf(state: DriverState, host: Tracked): HostProgress {
   if (host.isAhead && !allowsDowngrade) return "left";
   if (note?.phase === "failed" && note.version === version) return "todo";
   if (version !== "") return status.version === version ? "done" : "todo";
+  if (needsNoPatch(state, host)) return "done";
   if (state.config.patch !== undefined)
     return note !== null && isOfRollout(state, note) && isPatched(note) ? "done" : "todo";
   if (note?.driver === driver) return "done";

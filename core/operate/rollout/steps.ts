@@ -1,3 +1,4 @@
+import { type Micros, SECOND } from "../../kernel/index.js";
 import { isNewer } from "../../rules/policy/index.js";
 import {
   armedSlot,
@@ -26,6 +27,9 @@ import { rolloutStart, windowOpensAt } from "./turn.js";
 import { withExplanation } from "./unconfirmed.js";
 
 const BOOTS_MAX = 3;
+
+/** A script of a package, or a unit that depends on it, may still start a failed service. */
+const BROKEN_AFTER: Micros = 10 * SECOND;
 
 const BOOTING: Symptom = { detail: "it is still booting", isOwn: true };
 
@@ -338,10 +342,13 @@ function judge(subject: Subject, note: Note): void {
     return;
   }
   host.trial.healthySince = problem === "" ? (host.trial.healthySince ?? host.askedAt) : null;
+  if (symptom?.isFinal) host.trial.brokenSince ??= host.askedAt;
+  else delete host.trial.brokenSince;
   if (host.trial.healthySince === null) {
     const units = status.failedUnits.join(", ");
     const detail = units === "" ? problem : `${problem} (failed units: ${units})`;
-    if (host.askedAt - host.update.phaseSince < healthyWithin)
+    const isBroken = host.askedAt - (host.trial.brokenSince ?? Infinity) >= BROKEN_AFTER;
+    if (!isBroken && host.askedAt - host.update.phaseSince < healthyWithin)
       wait(subject, host, "health", problem);
     else fail(subject, note, { cause: "unhealthy", detail });
   } else if (host.askedAt - host.trial.healthySince < healthyFor) {

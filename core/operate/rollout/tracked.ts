@@ -91,6 +91,8 @@ interface Update {
   /** The cluster could spare the host, so it is being taken out of service. */
   isCleared: boolean;
   hooks: HookProgress | null;
+  /** What was installed when this driver sent the command of a patch. Absent once the changes are reported. */
+  packagesBefore?: readonly string[];
   /** A boot that this driver has told to end. */
   leftBoot: string;
   /** A pause has begun to disarm it. That is finished even after a resume, because its drain is void. */
@@ -108,6 +110,8 @@ interface Probation {
   healthySince: Micros | null;
   /** Since when nothing could be learned of its health. */
   unjudgedSince: Micros | null;
+  /** Since when a service of its baseline has failed for good. */
+  brokenSince?: Micros;
   /** The boots that were seen in the present phase. */
   boots: number;
 }
@@ -162,6 +166,8 @@ export interface Symptom {
   readonly isOwn: boolean;
   /** A gate could not be asked. */
   readonly isUnknown?: true;
+  /** systemd has given a service up, so waiting will not help. */
+  readonly isFinal?: true;
   /** The gate already failed between `before` and the reboot. */
   readonly isSpoiled?: true;
 }

@@ -6,7 +6,14 @@ import {
   WaveSchedule,
 } from "../../rules/policy/index.js";
 import { isOfRollout } from "./progress.js";
-import { type Context, type DriverState, isOpen, isSilent, standingOf } from "./state.js";
+import {
+  type Context,
+  type DriverState,
+  isOpen,
+  isSilent,
+  needsNoPatch,
+  standingOf,
+} from "./state.js";
 import type { Tracked } from "./tracked.js";
 
 /** When the rollout began, in UTC. The hosts remember it for the next driver. */
@@ -54,10 +61,11 @@ export function scheduleOf(context: Omit<Context, "out">): {
   const hosts = state.hosts
     .map((host) => ({ host, standing: standingOf(state, host), at: beganAt(state, host) }))
     .filter(({ standing }) => standing !== "left");
-  // A host that never needed its reboot has tried nothing, so it is no canary.
+  // A host that never needed its reboot or its patch has tried nothing, so it is no canary.
   const installs = version !== "" || patch !== undefined;
   const counted = hosts.filter(
-    ({ host, standing }) => installs || standing !== "done" || host.note?.driver === driver,
+    ({ host, standing }) =>
+      standing !== "done" || (installs ? !needsNoPatch(state, host) : host.note?.driver === driver),
   );
   const names = counted.map(({ host }) => host.name);
   const schedule = new WaveSchedule(policy, names, { start: wavesStart(state, now), epoch });

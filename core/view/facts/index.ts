@@ -33,7 +33,7 @@ export {
   withoutErrorName,
 } from "./host.js";
 export { fileLoss, siteOf } from "./program-network.js";
-export { rolloutTitle } from "./rollout.js";
+export { packageChangesIn, rolloutTitle } from "./rollout.js";
 export { lookUp, nodeNames } from "./row.js";
 export {
   activeUnitIn,

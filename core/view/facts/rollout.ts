@@ -1,6 +1,6 @@
 import { waitedText } from "../../rules/waits/index.js";
-import { formatDuration } from "../../text/words/index.js";
-import type { Fields } from "../fields.js";
+import { counted, formatDuration, listNames, printable } from "../../text/words/index.js";
+import { type Fields, fieldsOf, listOf, textOf, textsOf } from "../fields.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 
 /** What a rollout without a version installs. */
@@ -39,6 +39,24 @@ export function rolloutTitle(version: string, { back, patches }: Fields): string
   return version === "" ? "the rolling reboot" : `the rollout of ${version}`;
 }
 
+/** The changes in a fact `rollout.packages`, each as `libssl3 3.0.1 → 3.0.2`. */
+export function packageChangesIn(data: Fields): string[] {
+  return listOf(data, "changes").map((change) => {
+    const [name, from, to] = ["name", "from", "to"].map((key) => textOf(fieldsOf(change), key));
+    if (from === "") return `${name} ${to} (new)`;
+    return to === "" ? `${name} ${from} (removed)` : `${name} ${from} → ${to}`;
+  });
+}
+
+function packagesSentence(host: string, data: Fields): string {
+  const changes = packageChangesIn(data);
+  if (changes.length === 0) return `nothing was installed on ${host}`;
+  const untried = textsOf(data, "untried");
+  const caveat =
+    untried.length === 0 ? "" : `; no earlier host has tried this version of ${listNames(untried)}`;
+  return `${counted(changes.length, "package")} changed on ${host}: ${listNames(changes)}${caveat}`;
+}
+
 const title = ({ text, data }: Reader<"version">): string => rolloutTitle(text("version"), data);
 
 /** Facts of the controller of `orrery rollout`. They name their host in a field. */
@@ -66,7 +84,18 @@ export const ROLLOUT: Rows<"rollout"> = {
   "rollout.installed": {
     about: "The driver found the release installed on a host",
     sentence: (fact) =>
-      `${fact.text("host")} installed ${fact.text("version") || PATCHES}${took(fact)}`,
+      fact.text("version") === ""
+        ? `the patch of ${fact.text("host")} ended${took(fact)}`
+        : `${fact.text("host")} installed ${fact.text("version")}${took(fact)}`,
+  },
+  "rollout.packages": {
+    about: "What the command of a patch has changed on a host",
+    sentence: ({ text, data }) => packagesSentence(text("host"), data),
+  },
+  "rollout.journal": {
+    about: "The last lines of a unit for which the update of a host has failed",
+    sentence: ({ text, data }) =>
+      `the journal of ${text("unit")} on ${text("host")} ended: ${textsOf(data, "lines").map(printable).join(" | ")}`,
   },
   "rollout.booted": {
     about: "The driver found that a host has booted",

@@ -7,7 +7,7 @@ const WORD = String.raw`([A-Za-z][\w.:/-]{0,31})`;
 
 /** In the order in which they are tried. */
 const NAMES: readonly RegExp[] = [
-  new RegExp(String.raw`"(?:kind|type|tag|t|op|cmd|command|method|event|action)" ?: ?"${WORD}"`),
+  new RegExp(`"(?:kind|type|tag|t|op|cmd|command|method|event|action)" ?: ?"${WORD}"`),
   // A list that begins with its tag, also after the digits of Socket.IO.
   new RegExp(String.raw`^\d*\[ ?"${WORD}"`),
   // The first field, also after a length.

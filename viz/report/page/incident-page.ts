@@ -20,6 +20,7 @@ import {
 import { simplified } from "../../analysis/lanes/index.js";
 import type { Timeline } from "../../analysis/timeline/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
+import { changeOf } from "../change.js";
 import { clockText, datedText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
 import { noteSubject } from "../notes.js";
@@ -70,6 +71,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
     ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
+    ...changeSections(timeline),
     {
       id: "over-time",
       title: "Over time",
@@ -126,6 +128,17 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
     style: INCIDENT_STYLE,
     ...(script === null ? {} : { script }),
   }).replace("<main>", `${dataOf(incident)}${MOMENT}<main>`);
+}
+
+function changeSections(timeline: Timeline): PageSection[] {
+  const change = changeOf(timeline);
+  if (change === null) return [];
+  const row = (name: string, cells: readonly string[]): Html =>
+    tag("tr", {}, ...cells.map((cell) => tag(name, {}, plain(cell))));
+  const tables = change.tables.map(({ heads, rows }) =>
+    tag("table", {}, tag("thead", {}, row("th", heads)), ...rows.map((cells) => row("td", cells))),
+  );
+  return [{ id: "change", title: change.title, body: tables.join("") }];
 }
 
 /** Entries of each list of an update service. */

@@ -132,11 +132,20 @@ const ENDINGS: readonly (readonly [
   ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
 ];
 
+/** These come first for a patch, which has no image, and needs no reboot. */
+const OF_PATCHES: typeof ENDINGS = [
+  ["install-failed", /no space/i, "disk-full", "the disk of HOST was full (DETAIL)"],
+  ["install-failed", /^/, "update-step-failed", "the command failed on HOST (DETAIL)"],
+  ["unhealthy", "unjudged", "rollout-interrupted", "on HOST, DETAIL"],
+  ["unhealthy", /^/, "bad-release", "HOST was not healthy after its patch: DETAIL"],
+];
+
 function endingOf(fact: LoggedFact): (typeof ENDINGS)[number] | undefined {
   const detail = said(fact, "detail");
   const matches = (reason: StoredReason | RegExp): boolean =>
     reason instanceof RegExp ? reason.test(detail) : reason === parseReason(detail);
-  return ENDINGS.find(([cause, reason]) => cause === said(fact, "cause") && matches(reason));
+  const rows = fact.data.patches === true ? [...OF_PATCHES, ...ENDINGS] : ENDINGS;
+  return rows.find(([cause, reason]) => cause === said(fact, "cause") && matches(reason));
 }
 
 /** A unit that ran before an update, and not in the boot for which the driver then blamed the release. */
@@ -162,7 +171,13 @@ export const byFailedRelease: Rule = (timeline, question) => {
   return unitDid(question, text, "bad-release", boot, next);
 };
 
-const STORY = ["rollout.step", "rollout.booted", "rollout.failed", "rollout.returned"] as const;
+const STORY = [
+  "rollout.step",
+  "rollout.packages",
+  "rollout.booted",
+  "rollout.failed",
+  "rollout.returned",
+] as const;
 
 /** Says why the driver ended at a record. */
 export const byEndOfRollout: Rule = (timeline, question) => {
@@ -185,8 +200,22 @@ export const byEndOfRollout: Rule = (timeline, question) => {
   const root = {
     ...rootCause(kind, question.hosts, failed),
     ...(isBack && { next }),
+    // Without a release, there is none to go back to.
+    ...(!isBack &&
+      said(ended, "version") === "" &&
+      /^(?:bad-release|update-step-failed)$/.test(kind) && {
+        next: `repair ${host}, then run the same rollout again with --retry`,
+      }),
     ...(parseReason(detail) === "unjudged" && { next: "run the same rollout again with --retry" }),
   };
+  // The driver may end before a journal has arrived.
+  const journals = [...facts(timeline, ["rollout.journal", "rollout.started"], failed.index)];
+  const nextStart = journals.findIndex((fact) => fact.kind === "rollout.started");
+  shown.push(
+    ...journals
+      .slice(0, nextStart < 0 ? undefined : nextStart)
+      .filter((fact) => said(fact, "host") === host),
+  );
   const own = { who: [], text, facts: shown, cause: root };
   if (cause !== "silent" && cause !== "install-interrupted") return own;
   // A run also shows what the driver could not see.

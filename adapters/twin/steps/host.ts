@@ -73,6 +73,7 @@ export class DrivenHost {
   #seen: Seen | null = null;
   /** The last status as it was read, without digests and commands. */
   #last: HostStatus | null = null;
+  #isDriven = false;
   #isRenewing = false;
 
   constructor(name: string, shell: RemoteShell, options: Options) {
@@ -86,6 +87,12 @@ export class DrivenHost {
   async perform(effect: HostEffect): Promise<RolloutStimulus | null> {
     switch (effect.kind) {
       case "look":
+        // A look leaves out the packages that the last one had, and the driver has not seen those before its start.
+        if (!this.#isDriven && this.#last !== null) {
+          const { packages: _, ...rest } = this.#last;
+          this.#last = rest;
+        }
+        this.#isDriven = true;
         return { kind: "looked", ...(await this.look()) };
       case "check":
         if (effect.delay !== undefined) await sleep(effect.delay / 1_000);

@@ -125,7 +125,7 @@ printf '[Service]\\nExecStart=sh /run/shop\\nRestart=always\\nRestartSec=${delay
 systemctl daemon-reload; systemctl start $name.socket $name`);
     const install = `echo '${command}' >/run/shop; systemctl restart shop-${delay}; sleep 3`;
     const policy = `install: ${install}\nreboot: { healthy: { within: 6s } }\n`;
-    const ended = await apply(policy, "--only", "h1").finish();
+    const ended = await apply(policy, "--only", "h1", "--accept", "next-boot").finish();
     await lab.onAll(`systemctl stop shop-${delay}.socket shop-${delay}; rm /disk/rauc/orrery/note`);
     expect([ended.code, ended.detail]).toEqual([
       code,
@@ -148,8 +148,9 @@ systemctl start by-hand.timer
 ip address add 10.5.0.1/24 dev host0; ip route add blackhole 10.8.0.0/16
 mount -t tmpfs tmpfs /var/data
 sleep 30`);
+    const policy = "reboot: { healthy: { within: 6s } }\n";
     const boots = lab.countBoots();
-    const { code, detail } = await apply("reboot: { healthy: { within: 6s } }\n").finish();
+    const { code, detail } = await apply(policy, "--accept", "next-boot").finish();
     expect(detail).toMatch(/up before the update, but not now/);
     const note = parseNote(await lab.run("h1", "cat /disk/rauc/orrery/note"));
     const { status } = await readStatus(lab.shell("h1"), "h1", { baseline: true });

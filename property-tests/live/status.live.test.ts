@@ -86,14 +86,14 @@ async function crashEtcd(host: string, observer: Orrery): Promise<void> {
 test.skipIf(reason !== null)(
   "a user with sudo and a restricted key sees all hosts behind a jump host",
   async () => {
-    const { verdict, hosts, clusters } = await jsonOf<Survey>(
+    const { verdict, warnings, hosts, clusters } = await jsonOf<Survey>(
       "status",
       "--hosts",
       hostList,
       "--ssh-config",
       jumpConfig,
     );
-    expect(verdict).toBe("ok");
+    expect([verdict, warnings]).toEqual(["ok", []]);
     expect(clusters).toMatchObject([{ voters: 3, margin: 1 }]);
     // Only root can read the settings of etcd's process.
     const status = { system: "rauc", version: "1", etcd: { election: 2_000_000 } };

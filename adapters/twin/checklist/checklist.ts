@@ -8,6 +8,7 @@ import {
   gates,
   groups,
   hosts,
+  nextBoot,
   order,
   policy,
   wayBack,
@@ -17,7 +18,7 @@ import { type Evidence, type Finding, RESULTS } from "./evidence.js";
 import { image, space } from "./image-checks.js";
 
 /** What `--accept` can name. */
-export const RISKS = ["gates", "drain", "unknown"] as const;
+export const RISKS = ["gates", "drain", "next-boot", "unknown"] as const;
 export type Risk = (typeof RISKS)[number];
 
 interface Check {
@@ -42,6 +43,7 @@ const CHECKS: readonly Check[] = [
   { name: "space", find: space, failure: "refuses" },
   { name: "gates", find: gates, failure: "gates", isOfCluster: true },
   { name: "baseline", find: baseline, failure: "gates" },
+  { name: "next boot", find: nextBoot, failure: "next-boot" },
   { name: "etcd", find: etcd, failure: "controller", isOfCluster: true },
   { name: "groups", find: groups, failure: "controller", isOfCluster: true },
   { name: "order", find: order, failure: "controller", isOfCluster: true },

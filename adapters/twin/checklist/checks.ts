@@ -9,7 +9,6 @@ import {
 import type { HostStatus, MemberStatus } from "../../../core/operate/status/index.js";
 import { armedSlot, describeUnlisted, describeUnread } from "../../../core/operate/status/index.js";
 import { quorumOf } from "../../../core/rules/policy/index.js";
-import { listNames } from "../../../core/text/words/index.js";
 import { counted, groupBy } from "../../../core/view/index.js";
 import { gateName } from "../steps/index.js";
 import type { Evidence, Examined, Finding } from "./evidence.js";
@@ -70,20 +69,34 @@ export function gates({ examined }: Evidence): Finding[] {
   );
 }
 
-export function baseline({ config: { policy }, examined }: Evidence): Finding[] {
+export function baseline({ examined }: Evidence): Finding[] {
   return examined.filter(isDue).flatMap(({ host, status }): Finding[] => {
     const [detail] = describeUnread(status, ["baseline"]);
     if (detail !== undefined) return [{ host, result: "fails", text: "it cannot be read", detail }];
     const text = "its units, programs, ports, addresses, routes and mounts must be back afterwards";
-    const lost = (status.notEnabled ?? []).filter((name) => !isIgnored(policy, name));
-    const warning = `${listNames(lost)} ${lost.length === 1 ? "runs, but is" : "run, but are"} not enabled, so a reboot would halt the rollout; see systemctl enable, or reboot.healthy.ignore`;
-    const unlisted = describeUnlisted(status.unlisted);
-    const remarks = [
-      ...(lost.length > 0 ? [warning] : []),
-      ...unlisted.map((part) => `its baseline leaves out ${part}`),
-    ];
+    const remarks = describeUnlisted(status.unlisted).map(
+      (part) => `its baseline leaves out ${part}`,
+    );
     if (remarks.length === 0) return [{ host, result: "ok", text }];
     return remarks.map((remark) => ({ host, result: "remark", text: remark }));
+  });
+}
+
+export function nextBoot({ config: { policy }, examined, isResuming }: Evidence): Finding[] {
+  // The driver that began has passed this check, and a refusal now would leave a host in the middle of its update.
+  const [fails, unknown] = isResuming
+    ? (["remark", "remark"] as const)
+    : (["fails", "unknown"] as const);
+  return examined.filter(isDue).flatMap(({ host, status }): Finding[] => {
+    if (status.bootRisks === undefined) return [];
+    const findings = status.bootRisks
+      .filter(({ name }) => !isIgnored(policy, name))
+      .map(({ name, reason }): Finding => ({ host, result: fails, text: `${name} ${reason}` }));
+    const detail = status.unread?.nextBoot;
+    if (detail !== undefined)
+      findings.push({ host, result: unknown, text: "a part is unread", detail });
+    if (findings.length > 0) return findings;
+    return [{ host, result: "ok", text: "its units, mounts and addresses are set to come back" }];
   });
 }
 

@@ -11,6 +11,7 @@ import { baselineOf } from "./baseline/index.js";
 import { lockOf, memberOf } from "./etcd.js";
 import { inhibitorsOf } from "./inhibitors.js";
 import { Look, quotableMessage } from "./look.js";
+import { bootRisksOf } from "./next-boot/index.js";
 import { type ScriptOptions, statusScript } from "./script.js";
 import { traceOf } from "./state-folder.js";
 import { SYSTEMS, type SystemStatus } from "./systems/index.js";
@@ -105,6 +106,7 @@ export function parseStatus(name: string, output: string): HostStatus | null {
       .map(([, unit = ""]) => unit)
       .sort(),
     ...baseline,
+    ...bootRisksOf(look),
     units: units.sort((a, b) => (a.name < b.name ? -1 : 1)),
     ...(lock !== null && { lock }),
     ...(own.get(GUARD_UNIT)?.get("ActiveState") === "active" && { hasGuard: true }),

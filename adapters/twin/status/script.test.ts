@@ -5,7 +5,9 @@ import { lookAt } from "./testing/mock-host.js";
 
 /** The calls of other programs that are known only to read. Check a new one against the program's source before you add it. */
 const READS = [
-  /^systemctl (?:show|list-units|is-system-running|(?:-q )?is-active)\b/,
+  /^systemctl (?:show|list-units|is-system-running|get-default|(?:-q )?is-active)\b/,
+  /^(?:ip -o (?:addr|route) show|ss -lntup$|df -Pk|networkctl list|nmcli -t -f \S+ device$)/,
+  /^findmnt --(?:fstab|verify) /,
   /^journalctl -q -b /,
   /^busctl (?:get-property |.* ListInhibitors$)/,
   /^(?:rauc|rpm-ostree|bootc|rebootmgrctl|systemd-bless-boot) status\b/,
@@ -17,7 +19,11 @@ const READS = [
 /** Each host has these, also those that a look must not call. */
 const EVERYWHERE =
   `systemctl journalctl busctl rebootmgrctl transactional-update apt-config apt-get dnf dnf5 yum needs-restarting
-  needrestart locksmithctl rootdev cgpt systemd-bless-boot mkdir touch mktemp rm`.split(/\s+/);
+  needrestart locksmithctl rootdev cgpt systemd-bless-boot ip ss df networkctl nmcli findmnt mkdir touch mktemp rm`.split(
+    /\s+/,
+  );
+
+const OF_NEXT_BOOT = { "etc/fstab": "a /b", "boot/vmlinuz-1": "" };
 
 /** The name and the last change of each file in a folder. */
 const filesIn = (root: string): string[] =>
@@ -38,10 +44,10 @@ test.each([
   const records = (name: string): string => `printf '%s\\n' "${name} $*" >>"\${0%/*}/../calls"`;
   const programs = Object.fromEntries([...EVERYWHERE, program].map((one) => [one, records(one)]));
   programs.systemctl += "\ncase $1 in list-units) echo a.service x;; show) echo NRestarts=1;; esac";
-  const files = { [file]: "", calls: "", "run/systemd/inhibit/1": "" };
+  const files = { [file]: "", calls: "", "run/systemd/inhibit/1": "", ...OF_NEXT_BOOT };
   const states: string[][] = [];
   let calls: string[] = [];
-  const output = lookAt({ files, programs }, true, (root) => {
+  const output = lookAt({ files, programs }, { baseline: true, nextBoot: true }, (root) => {
     states.push(filesIn(root));
     calls = readFileSync(join(root, "calls"), "utf8").trim().split("\n");
   });

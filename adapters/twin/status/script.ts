@@ -1,10 +1,11 @@
 import { shellWord } from "../../clients/ssh/index.js";
 import { AGENT_SCRIPT, AGENT_UNITS } from "./agents.js";
-import { baselineScript } from "./baseline/index.js";
+import { baselineScript, NETWORK_SCRIPT, UNIT_SCRIPT } from "./baseline/index.js";
 import { EMBEDDING_UNITS, ETCD_UNITS } from "./etcd.js";
 import { ETCD_SCRIPT, moveLeaderCalls } from "./etcd-script.js";
 import { INHIBITOR_SCRIPT } from "./inhibitors.js";
 import { MARK } from "./look.js";
+import { NEXT_BOOT_SCRIPT } from "./next-boot/index.js";
 import { preamble, TRACE_SCRIPT } from "./state-folder.js";
 import { SYSTEMS } from "./systems/index.js";
 import { TIMER_PATTERNS } from "./timers.js";
@@ -17,6 +18,8 @@ export interface ScriptOptions {
   readonly units?: readonly string[] | undefined;
   /** Whether to read its baseline and its packages too. */
   readonly baseline?: boolean | undefined;
+  /** Whether to compare what runs with what the next boot would start. */
+  readonly nextBoot?: boolean | undefined;
   /** The stamp of a list of packages that need not be read again. */
   readonly knownPackages?: string | undefined;
   /** Whether to try `sudo -n`. Default: true. */
@@ -72,6 +75,8 @@ export function statusScript(options: ScriptOptions = {}): string {
     `part units ${show} ${names}`,
     ...(units.length > 0 ? [`part chosen ${show} ${units.map(shellWord).join(" ")}`] : []),
     ...(options.baseline ? [baselineScript(options.knownPackages ?? "")] : []),
+    ...(options.nextBoot && !options.baseline ? [UNIT_SCRIPT, NETWORK_SCRIPT] : []),
+    ...(options.nextBoot ? [NEXT_BOOT_SCRIPT] : []),
     AGENT_SCRIPT,
     INHIBITOR_SCRIPT,
     ETCD_SCRIPT,

@@ -134,6 +134,8 @@ export class DrivenHost {
       timeoutMs: this.#options.lookTimeoutMs ?? LOOK_MS,
       sudo: false,
       baseline: true,
+      // Only the checklist needs it.
+      nextBoot: this.#last === null,
       last: this.#last,
       root: this.#options.root,
     };

@@ -268,3 +268,18 @@ test.each([
     ]);
   },
 );
+
+test("a host that would not come back needs --accept next-boot, unless the loss is meant", () => {
+  const usual = evidenceOf();
+  const host = hostOf("h1", "");
+  const bootRisks = [{ name: "mount /srv", reason: "is not in /etc/fstab" }];
+  const risksOf = (status: object, more: Partial<Evidence> = {}) => {
+    const examined = [{ ...host, status: { ...host.status, ...status } }];
+    return checklistOf({ ...usual, examined, ...more }, []).risks;
+  };
+  const policy = { ...usual.config.policy, ignored: ["mount /s*"] };
+  expect(risksOf({ bootRisks })).toEqual(["next-boot"]);
+  expect(risksOf({ bootRisks }, { config: { ...usual.config, policy } })).toEqual([]);
+  expect(risksOf({ bootRisks }, { isResuming: true })).toEqual([]);
+  expect(risksOf({ bootRisks: [], unread: { nextBoot: "needs root" } })).toEqual(["unknown"]);
+});

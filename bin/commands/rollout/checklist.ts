@@ -19,7 +19,7 @@ export function readAccepted(text: string | undefined): Risk[] {
         "E_FLAG",
         "--accept",
         JSON.stringify(word),
-        "gates, drain or unknown",
+        "gates, drain, next-boot or unknown",
         "Separate several by commas",
       ),
   );

@@ -124,7 +124,7 @@ export function rolloutCommand(): Command {
     .option("--apply", "change the hosts")
     .option(
       "--accept <risks>",
-      "continue despite these risks in the checklist: gates,drain,unknown",
+      "continue despite these risks in the checklist: gates,drain,next-boot,unknown",
     )
     .option("-o, --out <file>", "log of --apply; an existing one is continued", "rollout.orlog")
     .option("--retry", "try again on hosts on which this release has failed")

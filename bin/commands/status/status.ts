@@ -103,7 +103,7 @@ async function readReal(
   const readings = await readAll(
     reached,
     parallel,
-    { ...options, stateDir: flags.stateDir ?? null },
+    { ...options, nextBoot: true, stateDir: flags.stateDir ?? null },
     () => {
       screen.show({ title: `${++done} of ${total} hosts`, done, total });
     },

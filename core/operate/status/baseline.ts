@@ -13,6 +13,14 @@ export interface Baseline {
   readonly ephemeralFrom?: number;
 }
 
+/** Something that works only because its host has not restarted. */
+export interface BootRisk {
+  /** As in a baseline, or such as `program node`, `kernel 6.1.0-9-amd64` and `/boot`. */
+  readonly name: string;
+  /** The rest of a sentence that begins with the name. */
+  readonly reason: string;
+}
+
 /** The parts that a host may have no means to list, and their names in messages. */
 const BASELINE_PARTS = {
   package: "packages",

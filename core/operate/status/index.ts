@@ -8,6 +8,7 @@
 export {
   type Baseline,
   type BaselinePart,
+  type BootRisk,
   describeUnlisted,
   type Listener,
   listenerName,

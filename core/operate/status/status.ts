@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
-import type { Baseline, Packages, Unlisted } from "./baseline.js";
+import type { Baseline, BootRisk, Packages, Unlisted } from "./baseline.js";
 import type { Unread } from "./unread.js";
 
 /** How a host installs and boots releases. `packages`: it has no slots, as Debian. `commands`: a rollout's policy says how. */
@@ -196,8 +196,8 @@ export interface HostStatus {
   readonly unlisted?: Unlisted;
   /** Read with the baseline. A patch may add, replace and remove packages, so none is required. */
   readonly packages?: Packages;
-  /** The required units of that baseline which no boot would start. Absent if there is none. */
-  readonly notEnabled?: readonly string[];
+  /** What its next boot would lose or fail at. Only `orrery status` and the first look of a driver read it. */
+  readonly bootRisks?: readonly BootRisk[];
   /** The services that are not in that baseline because of a restart. Absent if there is none. */
   readonly restarted?: readonly RestartedService[];
   /** The units of etcd and of the agents, and those that were asked for, sorted by name. */

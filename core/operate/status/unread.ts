@@ -6,6 +6,7 @@ export const PART_NAMES = {
   updateEngine: "update-engine",
   units: "units",
   baseline: "running services",
+  nextBoot: "what a reboot would lose",
   etcd: "etcd",
   otherMembers: "other clusters of etcd",
   lock: "lock",

@@ -34,6 +34,7 @@ export interface Warning {
     | "install-failed"
     | "agent"
     | "failed-units"
+    | "next-boot"
     | "node"
     | "drain"
     | "unknown";
@@ -108,6 +109,11 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
     ({ agents }) => agents.flatMap(({ name, trouble }) => (trouble ? `${name}: ${trouble}` : [])),
   ],
   ["failed-units", ({ failedUnits: u }) => u.length > 0 && `failed units: ${u.join(", ")}`],
+  [
+    "next-boot",
+    ({ bootRisks = [] }) =>
+      bootRisks.map(({ name, reason }) => `before a reboot: ${name} ${reason}`),
+  ],
   [
     "unknown",
     ({ unread = {} }) =>

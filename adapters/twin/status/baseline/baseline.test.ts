@@ -90,15 +90,6 @@ test.each([
   expect([status?.baseline?.required, status?.restarted]).toEqual([[], undefined]);
 });
 
-test("a service that no boot would start is named", () => {
-  const status = statusOf({
-    "a.service": ENABLED,
-    "b.service": "UnitFileState=disabled",
-    "c.service": "UnitFileState=disabled\nRequiredBy=a.service",
-  });
-  expect(status?.notEnabled).toEqual(["b.service"]);
-});
-
 test("what Pacemaker has started may move to another host", () => {
   const units = {
     "pacemaker.service": ENABLED,

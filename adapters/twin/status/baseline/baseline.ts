@@ -26,21 +26,18 @@ const SOURCES: readonly (readonly [part: BaselinePart, output: string, reason: s
 /** If one of these fails, its output is no list of what the host has. */
 const LISTINGS = "active baseline cgroups tcp tcp6 udp udp6 addresses routes packages".split(" ");
 
-type Picture = Pick<
-  HostStatus,
-  "baseline" | "varying" | "unlisted" | "packages" | "notEnabled" | "restarted"
->;
+type Picture = Pick<HostStatus, "baseline" | "varying" | "unlisted" | "packages" | "restarted">;
 
 /** Returns nothing if the script was not asked for it. If a listing has failed, the look gets the reason. */
 export function baselineOf(look: Look): Picture {
-  if (!look.has("active")) return {};
+  if (!look.has("port-range")) return {};
   const failed = LISTINGS.find((output) => look.has(output) && !look.hasSucceeded(output));
   if (failed !== undefined) {
     look.miss("baseline", failed);
     return {};
   }
   const units = readUnits(look);
-  const { services, notEnabled, restarted } = units;
+  const { services, restarted } = units;
   const addresses = readAddresses(look, services);
   const listeners = readListeners(look, services, addresses.fixed);
   const { ephemeralFrom } = listeners;
@@ -59,7 +56,6 @@ export function baselineOf(look: Look): Picture {
     ...(varying.length > 0 && { varying }),
     ...(absent.length > 0 && { unlisted }),
     ...(look.has("package-stamp") && { packages: readPackages(look) }),
-    ...(notEnabled.length > 0 && { notEnabled }),
     ...(restarted.length > 0 && { restarted }),
   };
 }

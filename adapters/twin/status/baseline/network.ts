@@ -18,13 +18,22 @@ const FAILOVER = /^(?:keepalived|ucarp|vip-manager|ctdb)[.@]/;
 const hasFailover = (services: readonly string[]): boolean =>
   services.some((name) => FAILOVER.test(name) || CLUSTER_MANAGERS.test(name));
 
+/** A required address or route that a person may have added. A configuration of it would have `address`. */
+interface Placed {
+  readonly name: string;
+  readonly address: string;
+  readonly device: string;
+}
+
+type Network = Sorted & { readonly placed: readonly Placed[] };
+
 /** `fixed` has the required addresses without their prefix lengths. */
 export function readAddresses(
   look: Look,
   services: readonly string[],
-): Sorted & { readonly fixed: ReadonlySet<string> } {
+): Network & { readonly fixed: ReadonlySet<string> } {
   const names = noNames();
-  const fixed = new Set<string>();
+  const placed: Placed[] = [];
   const mayMove = hasFailover(services);
   const lines = look.text("addresses").matchAll(/^\d+: (\S+)\s+inet6? ([^\s/]+)(\/\d+)?(.*)$/gm);
   for (const [, device = "", address = "", length = "", flags = ""] of lines) {
@@ -33,18 +42,21 @@ export function readAddresses(
     const isSingle = length === (address.includes(":") ? "/128" : "/32");
     const floats = mayMove && (isSingle || / (?:secondary|nodad|deprecated) /.test(flags));
     const varies = floats || / (?:dynamic|temporary) /.test(flags);
-    names[varies ? "varying" : "required"].push(`address ${address}${length}`);
-    if (!varies) fixed.add(address);
+    const name = `address ${address}${length}`;
+    names[varies ? "varying" : "required"].push(name);
+    if (!varies) placed.push({ name, address, device });
   }
-  return { ...names, fixed };
+  return { ...names, placed, fixed: new Set(placed.map(({ address }) => address)) };
 }
 
-export function readRoutes(look: Look, services: readonly string[]): Sorted {
+export function readRoutes(look: Look, services: readonly string[]): Network {
   const names = noNames();
   const mayMove = hasFailover(services);
-  let isLeased = false;
+  const placed: Placed[] = [];
+  let protocol = "";
   for (const line of look.text("routes").split("\n")) {
-    if (line.startsWith("protocol ")) isLeased = line === "protocol dhcp";
+    if (line.startsWith("protocol ")) protocol = line.slice("protocol ".length);
+    const isLeased = protocol === "dhcp";
     const [, target] = /^((?:[a-z]+ )?(?:default|[\da-f]*[.:][\da-f.:/]+))(?: |$)/.exec(line) ?? [];
     const field = (key: string) => new RegExp(`\\s${key} (?:inet6 )?(\\S+)`).exec(line)?.[1];
     const [gateway, device, table] = [field("via"), field("dev"), field("table")];
@@ -57,6 +69,10 @@ export function readRoutes(look: Look, services: readonly string[]): Sorted {
     // Devices may get other names with a new kernel.
     const name = gateway === undefined ? route : `${route} via ${gateway}`;
     names[varies ? "varying" : "required"].push(name);
+    // `ip route add` gives the protocol boot, and managers give static.
+    const address = isDefault ? gateway : target.replace(/^[a-z]+ |\/\d+$/g, "");
+    if (!varies && protocol === "boot" && address !== undefined)
+      placed.push({ name, address, device: device ?? "lo" });
   }
-  return names;
+  return { ...names, placed };
 }

@@ -29,12 +29,13 @@ const PACEMAKER = "pacemaker.service";
 
 type Need = "required" | "optional" | "none";
 
-interface Units extends Sorted {
+export interface Units extends Sorted {
   /** The names of all services that are active. */
   readonly services: readonly string[];
   /** The services, timers and sockets that are active. */
   readonly active: ReadonlyMap<string, Unit>;
-  readonly notEnabled: readonly string[];
+  /** The names of those among them that are no jobs or logins. */
+  readonly lasting: readonly string[];
   readonly restarted: readonly RestartedService[];
 }
 
@@ -60,7 +61,7 @@ export function readUnits(look: Look): Units {
     varying: [],
     services: namesOf(units).filter((name) => name.endsWith(".service")),
     active: new Map(started),
-    notEnabled: namesOf(required.filter(([, unit]) => !startsAtBoot(unit))),
+    lasting: namesOf(started.filter(([, unit]) => !isPassing(unit))),
     restarted,
   };
 }
@@ -123,15 +124,21 @@ const startsAtBoot = (unit: Unit): boolean =>
   /^(?:enabled|generated)/.test(unit.get("UnitFileState") ?? "") ||
   Boolean(unit.get("WantedBy") || unit.get("RequiredBy"));
 
+const pathOf = (mountUnit: string): string =>
+  unescapeName(`-${mountUnit.slice(0, -".mount".length)}`).replace("//", "/");
+
+/** Its name in a baseline. */
+export const mountName = (mountUnit: string): string => `mount ${pathOf(mountUnit)}`;
+
 /** Undefined unless the unit is a mount that stays. */
 function mountOf(name: string, unit: Unit, look: Look): string | undefined {
   if (!name.endsWith(".mount")) return undefined;
-  const path = unescapeName(`-${name.slice(0, -".mount".length)}`).replace("//", "/");
+  const path = pathOf(name);
   const onDemand = [...look.text("autofs").matchAll(/^\S+ (\S+)/gm)].map(([, folder]) => folder);
   const comesAndGoes =
     onDemand.some((folder) => `${path}/`.startsWith(`${folder}/`)) ||
     /^(?:overlay|squashfs|nsfs)$/.test(unit.get("Type") ?? "") ||
     // The folder of a container, or a snapshot of ZFS.
     /[0-9a-f]{64}|\/\.zfs\//.test(path);
-  return comesAndGoes ? undefined : `mount ${path}`;
+  return comesAndGoes ? undefined : mountName(name);
 }

@@ -2,10 +2,12 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { statusScript } from "../script.js";
+import { type ScriptOptions, statusScript } from "../script.js";
 
 /** The only real programs that the script finds. */
-const TOOLS = "sh cat sed grep tr head tail cut sort ls env echo true readlink timeout".split(" ");
+const TOOLS = "sh cat sed grep tr head tail cut sort ls env echo true readlink timeout find".split(
+  " ",
+);
 
 let toolPaths: readonly string[] | undefined;
 
@@ -34,7 +36,7 @@ export const NOW = 1_900_000_000;
  */
 export function lookAt(
   { files = {}, links = {}, programs = {}, units = {} }: MockHost,
-  baseline = false,
+  baseline: boolean | ScriptOptions = false,
   watch: (root: string) => void = () => {},
 ): string {
   const root = mkdtempSync(join(tmpdir(), "orrery-host-"));
@@ -67,7 +69,8 @@ export function lookAt(
     toolPaths ??= execFileSync("sh", ["-c", find], { encoding: "utf8" }).trim().split("\n");
     for (const path of toolPaths) symlinkSync(path, join(root, "bin", path.replace(/.*\//, "")));
     const options = { env: { PATH: join(root, "bin") }, encoding: "utf8" } as const;
-    const script = statusScript({ root, stateDir: null, baseline });
+    const asked = typeof baseline === "boolean" ? { baseline } : baseline;
+    const script = statusScript({ root, stateDir: null, ...asked });
     watch(root);
     const { stdout } = spawnSync("/bin/sh", ["-c", script], options);
     watch(root);

@@ -6,7 +6,7 @@ import { lookAt } from "./testing/mock-host.js";
 /** The calls of other programs that are known only to read. Check a new one against the program's source before you add it. */
 const READS = [
   /^systemctl (?:show|list-units|is-system-running|get-default|(?:-q )?is-active)\b/,
-  /^(?:ip -o (?:addr|route) show|ss -lntup$|df -Pk|networkctl list|nmcli -t -f \S+ device$)/,
+  /^(?:ip -o (?:addr|route) show|ss -lntup$|networkctl list|nmcli -t -f \S+ device$)/,
   /^findmnt --(?:fstab|verify) /,
   /^journalctl -q -b /,
   /^busctl (?:get-property |.* ListInhibitors$)/,
@@ -19,7 +19,7 @@ const READS = [
 /** Each host has these, also those that a look must not call. */
 const EVERYWHERE =
   `systemctl journalctl busctl rebootmgrctl transactional-update apt-config apt-get dnf dnf5 yum needs-restarting
-  needrestart locksmithctl rootdev cgpt systemd-bless-boot ip ss df networkctl nmcli findmnt mkdir touch mktemp rm`.split(
+  needrestart locksmithctl rootdev cgpt systemd-bless-boot ip ss networkctl nmcli findmnt mkdir touch mktemp rm`.split(
     /\s+/,
   );
 

@@ -5,7 +5,7 @@ import { dpkgOrder, rpmOrder } from "../systems/package-order.js";
 
 export const KERNEL_FILE_SCRIPT = `if any "$R"/boot/vmlinu[xz]-[0-9]*; then
 (cd "$R/boot" && stat -L -c '%s %n' vmlinu* init*) 2>/dev/null | part boot-files cat
-part boot-space df -Pk "$R/boot"
+part boot-space stat -f -c '%a %S' "$R/boot"
 fi`;
 
 const MEGABYTE = 1_000_000;
@@ -25,7 +25,8 @@ export function kernelRisks(look: Look): BootRisk[] {
   // Some images of clouds boot without any.
   if (images.size > 0 && !images.get(newest))
     risks.push({ name: `kernel ${newest}`, reason: "has no initramfs in /boot" });
-  const free = Number(/ (\d+) +\d+% /.exec(look.text("boot-space"))?.[1]) * 1_024;
+  const [blocks, blockSize] = look.text("boot-space").split(" ");
+  const free = Number(blocks) * Number(blockSize);
   const needed = Math.max(...kernels.values()) + Math.max(0, ...images.values());
   if (free < needed) {
     const reason = `has no room for another kernel with its initramfs, which takes ${Math.ceil(needed / MEGABYTE)} MB`;

@@ -59,7 +59,7 @@ describe("units", () => {
     [`UnitFileState=generated\n${started(5)}`, NONE],
     [`UnitFileState=generated\n${started(500)}`, /nothing starts it/],
     ["UnitFileState=transient", NONE],
-    ["LoadState=not-found", /file is gone/],
+    ["LoadState=not-found\nActiveState=active", /file is gone/],
     ["LoadState=masked", /masked/],
     ["LoadState=bad-setting", /invalid/],
     [`${ENABLED}\n${OWN}\nNeedDaemonReload=yes`, /changed or removed/],
@@ -240,6 +240,6 @@ test.each([
   ["2000000 initrd.img-6.1.0-10", 900, /^\/boot has no room/],
 ])("a /boot with %j and %i kB free gives %s", (images, free, risk) => {
   const stat = prints(`9 vmlinuz-6.1.0-10\n9 vmlinuz-6.1.0-9\n${images}`);
-  const programs = { stat, df: `echo '/dev/a 9000 8000 ${free} 90% /boot'` };
+  const programs = { stat: `[ "$1" != -f ] || exec echo ${free} 1024\n${stat}` };
   expect(risksOf({ files: { "boot/vmlinuz-6.1.0-9": "" }, programs })).toMatch(risk);
 });

@@ -6,7 +6,7 @@ import type { Unit } from "../units.js";
 /** The properties that name the units which start a unit. */
 const PULLS = ["WantedBy", "RequiredBy", "BoundBy", "UpheldBy", "TriggeredBy"];
 
-const PROPERTIES = `Id,LoadState,UnitFileState,FragmentPath,SourcePath,NeedDaemonReload,Type,BusName,MainPID,Triggers,${PULLS.join()},InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ExecStart,EnvironmentFiles,WorkingDirectory,RuntimeDirectory,RootDirectory,RootImage`;
+const PROPERTIES = `Id,LoadState,ActiveState,UnitFileState,FragmentPath,SourcePath,NeedDaemonReload,Type,BusName,MainPID,Triggers,${PULLS.join()},InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ExecStart,EnvironmentFiles,WorkingDirectory,RuntimeDirectory,RootDirectory,RootImage`;
 
 /** `$names` has the active units. The arguments of programs may hold secrets, so they stay on the host. */
 export const STARTUP_SCRIPT = `part startup systemctl show -p UserspaceTimestampMonotonic,FinishTimestampMonotonic

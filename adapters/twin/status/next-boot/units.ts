@@ -57,9 +57,11 @@ function unreached(units: ReadonlyMap<string, Unit>, startup: Startup): Readonly
   return new Set(left.keys());
 }
 
-/** A baseline has no units whose file is gone. */
+/** A baseline has no units whose file is gone. A transient unit that has ended since the listing is not found either. */
 const isOrphaned = (name: string, unit: Unit): boolean =>
-  unit.get("LoadState") === "not-found" && /\.(?:service|timer|socket)$/.test(name);
+  unit.get("LoadState") === "not-found" &&
+  unit.get("ActiveState") === "active" &&
+  /\.(?:service|timer|socket)$/.test(name);
 
 export function unitRisks(look: Look, startup: Startup, { lasting }: Units): BootRisk[] {
   const units = new Map(

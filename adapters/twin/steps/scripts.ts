@@ -110,7 +110,7 @@ export interface Seen {
  */
 const UNATTENDED = `export DEBIAN_FRONTEND=noninteractive
 [ -n "\${APT_CONFIG-}" ] || { echo 'APT::Update::Error-Mode "any"; DPkg::Lock::Timeout "600"; DPkg::Options { "--force-confold"; };' >"$d/apt.conf" && export APT_CONFIG="$d/apt.conf"; } || true
-for _ in $(seq 120); do [ "$(systemctl is-active apt-daily.service 2>/dev/null)" = activating ] || break; sleep 5; done`;
+waits=0; while [ $((waits += 1)) -le 120 ] && [ "$(systemctl is-active apt-daily.service 2>/dev/null)" = activating ]; do sleep 5; done`;
 
 function commandOf(
   { step, after }: Change,

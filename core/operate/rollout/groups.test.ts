@@ -80,3 +80,28 @@ test.each([
       expect(detail).toContain(`on ${reboots}, logind has scheduled a reboot for 02:00; cancel it`);
   },
 );
+
+const TEN = Array.from({ length: 10 }, (_, index) => `h${index + 1}`);
+const tenWithMinimum = (min: number) => ({
+  ...web(min),
+  groups: [{ name: "web", machines: TEN, min }],
+});
+
+test("a healthy group is not asked as a whole before a host goes", () => {
+  const world = withoutEtcd(10);
+  const asked = new Set<string>();
+  world.gate = ({ name }) => {
+    asked.add(name);
+    return "";
+  };
+  world.start(tenWithMinimum(1));
+  world.runUntil(() => world.reboots.length === 1);
+  expect([...asked].sort()).toEqual(["h1", "h2", "h3", "h4"]);
+});
+
+test("the only healthy host of a group is found, although it is not among the first that are asked", () => {
+  const world = withoutEtcd(10);
+  world.gate = ({ name, booted }) => (name !== "h10" && booted === "A" ? "web is down" : "");
+  expect(world.start(tenWithMinimum(1), { acceptsUnhealthy: true }).finish().outcome).toBe("done");
+  expect(rebooted(world)).toMatch(/^h1 /);
+});

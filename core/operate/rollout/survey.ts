@@ -16,8 +16,11 @@ import { isWatched, unhealthyHost } from "./watch.js";
 const LATEST = 5;
 const OLDEST = 15;
 
-/** A large group with a small minimum is not asked as a whole, for the same reason. */
-const BEYOND_MINIMUM = 10;
+/**
+ * A group with a small minimum is not asked as a whole, for the same reason. That is safe, because a host that is not asked
+ * counts as down. More are asked once a host is in doubt, to find enough healthy ones and to name the others.
+ */
+const BEYOND_MINIMUM = { usually: 2, inDoubt: 10 } as const;
 
 /** If the checkups took longer, the members of etcd are asked again. */
 const FRESH: Micros = 2 * SECOND;
@@ -34,24 +37,29 @@ function matesOf(state: DriverState, host: Tracked): Tracked[] {
   return state.hosts.filter(({ name }) => names.has(name));
 }
 
-/** Of each group of `host`, a few more hosts than its minimum, and those first that are probably in service. */
+/**
+ * Of each group of `host`, a few more hosts than its minimum. Those that are probably in service come first, and among them
+ * those that are done, which a survey examines anyway.
+ */
 function vouchersOf(state: DriverState, host: Tracked): Tracked[] {
-  const isDoubtful = (other: Tracked): number =>
-    Number(isAway(other) || isOpen(other.note) || other.health?.outage != null);
+  const isDoubtful = (other: Tracked): boolean =>
+    isAway(other) || isOpen(other.note) || other.health?.outage != null;
   return groupsOf(state, host).flatMap(({ machines, min }) => {
     const names = new Set(machines);
-    return state.hosts
-      .filter(({ name }) => names.has(name))
-      .sort((left, right) => isDoubtful(left) - isDoubtful(right))
-      .slice(0, min + BEYOND_MINIMUM);
+    const others = state.hosts.filter(({ name }) => names.has(name) && name !== host.name);
+    const rank = (other: Tracked): number => {
+      if (isDoubtful(other)) return 2;
+      return isWatched(state, other) ? 0 : 1;
+    };
+    const spare = others.some(isDoubtful) ? BEYOND_MINIMUM.inDoubt : BEYOND_MINIMUM.usually;
+    return others.sort((left, right) => rank(left) - rank(right)).slice(0, min + spare);
   });
 }
 
 /** The hosts whose health decides whether `host` may go. */
 export function witnessesOf(state: DriverState, host: Tracked, isSweep: boolean): Tracked[] {
-  const vouchers = vouchersOf(state, host);
   // Its own gates show whether `before` spoils them.
-  const mates = vouchers.length === 0 ? [] : [host, ...vouchers];
+  const mates = groupsOf(state, host).length === 0 ? [] : [host, ...vouchersOf(state, host)];
   const watched = state.hosts.filter((other) => isWatched(state, other));
   // On the way back, a host's own health says whether it has to wait.
   const own = state.config.back ? [host] : [];

@@ -1,3 +1,4 @@
+import { benchAnsible } from "./ansible.js";
 import { benchCommands } from "./commands.js";
 import { benchConsensus } from "./consensus/score.js";
 import { benchPlanted } from "./daemons/planted.js";
@@ -55,6 +56,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   service: benchService,
   nebraska: benchNebraska,
   status: benchStatus,
+  ansible: benchAnsible,
   linearizability: benchLinearizability,
   transactions: benchTransactions,
   consensus: () => benchConsensus(words.slice(names.length)),

@@ -9,6 +9,7 @@
  *     await labKill(settings, hosts[0]?.name ?? ""); // as a power loss
  *     await labDown(settings);
  */
+export { labCopyWith } from "./copy.js";
 export { buildEtcd, ETCD_LINES, type EtcdLine, etcdModule } from "./etcd-programs.js";
 export { type LabDefect, labImage } from "./images.js";
 export { labDown, labKill, labOn, labUp } from "./lab.js";

@@ -6,17 +6,17 @@
  * With 0 rounds the hosts stay up, for `npm run lab` with the `ORRERY_LAB_DIR` that is printed.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { MILLISECOND } from "../../core/kernel/index.js";
 import { STEADY } from "../../core/operate/status/index.js";
+import { labCopyWith } from "./copy.js";
 import { labDown, labKill, labUp } from "./lab.js";
 import { labPlain } from "./packages.js";
-import { ensureRoot } from "./root.js";
 import { labPaths, labSettings } from "./settings.js";
-import { link, place, run, shell } from "./shell.js";
+import { link, place, run } from "./shell.js";
 
 const PACKAGES =
   "nginx postgresql redis-server haproxy cron podman crun netavark iptables busybox-static";
@@ -24,30 +24,8 @@ const PACKAGES =
 const PROGRAM = fileURLToPath(new URL("../../dist/bin/orrery.js", import.meta.url));
 
 const usual = labSettings({ ORRERY_LAB_INSTANCE: "7", ...process.env });
-const settings = { ...usual, directory: join(usual.directory, "stock"), isInMemory: true };
+const settings = labCopyWith({ ...usual, isInMemory: true }, "stock", PACKAGES, console.error);
 const paths = labPaths(settings);
-
-/** Copies the lab's root file system with its keys, and installs the servers there. No service starts. */
-function ensureStockRoot(): void {
-  if (existsSync(settings.directory)) return;
-  ensureRoot(usual, console.error);
-  const building = `${settings.directory}.building`;
-  rmSync(building, { recursive: true, force: true });
-  mkdirSync(building);
-  shell('cd "$1"; cp -a root-2 *.pem id_* ssh_host_* "$2"', usual.directory, building);
-  const root = join(building, "root-2");
-  place(root, "usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101\n", 0o755);
-  shell(
-    `mkdir -p "$1/var/lib/apt/lists/partial" "$1/var/cache/apt/archives/partial"
-cp /etc/resolv.conf /etc/hosts "$1/etc"; apt-config dump | grep -i '^Acquire::https\\?::Proxy' >"$1/etc/apt/apt.conf.d/proxy" || true
-export DEBIAN_FRONTEND=noninteractive LC_ALL=C; chroot "$1" apt-get update
-chroot "$1" apt-get -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io install ${PACKAGES}
-rm -r "$1/var/lib/apt" "$1/var/cache/apt" "$1/usr/sbin/policy-rc.d" "$1/etc/apt/apt.conf.d/proxy"
-: >"$1/etc/resolv.conf"; echo 127.0.0.1 localhost >"$1/etc/hosts"`,
-    root,
-  );
-  renameSync(building, settings.directory);
-}
 
 /** A site behind HAProxy, and a container that publishes a port. */
 function furnish(disk: string): void {
@@ -75,7 +53,6 @@ function furnish(disk: string): void {
 }
 
 const [rounds = 5, count = 4] = process.argv.slice(2).map(Number);
-ensureStockRoot();
 await labDown(settings);
 const hosts = await labUp(settings, count, console.error);
 for (const { name } of hosts) {

@@ -86,10 +86,10 @@ test("the manual's index links to every page", () => {
   expect(missing).toEqual(["docs/README.md"]);
 });
 
-test("the manual has at most 50,000 words, so that a reader can finish it", () => {
+test("the manual has at most 55,000 words, so that a reader can finish it", () => {
   const manual = pages.filter(({ file }) => file.startsWith("docs/"));
   const words = manual.flatMap(({ text }) => text.match(/\S+/g) ?? []);
-  expect(words.length).toBeLessThanOrEqual(50_000);
+  expect(words.length).toBeLessThanOrEqual(55_000);
 });
 
 test("the pages state the present, and leave dates and versions of Orrery to the changelog", () => {

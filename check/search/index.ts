@@ -33,7 +33,7 @@ export {
   type SearchRow,
 } from "./search.js";
 export { type SeedHooks, SeedPhases } from "./seed-phases.js";
-export { runSeeds } from "./seeds.js";
+export { runSeeds, type SeedResult } from "./seeds.js";
 export { investigate } from "./shrink/investigate.js";
 export type { ScenarioSource, ShrunkScenario } from "./shrink/scenario.js";
 export { writeScenario } from "./shrink/scenario-text.js";

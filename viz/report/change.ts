@@ -84,6 +84,7 @@ function cellsOf(all: readonly LoggedFact[], time: (at: Micros) => string): stri
     ({ data }) => textOf(data, "step") === "install" && textOf(data, "version") === "",
   );
   const unlisted = isPatch ? "not known" : "";
+  const isPartial = lists.length < own.filter(is("rollout.updated")).length;
   // The host's uptime dates a boot. The driver sees it later.
   const boots = own
     .filter(isBoot)
@@ -99,7 +100,7 @@ function cellsOf(all: readonly LoggedFact[], time: (at: Micros) => string): stri
       : resultOf(verdict) + (returned === undefined ? "" : "; runs its old slot"),
     time(first.at),
     isOpen ? "" : time((returned ?? verdict).at).replace(time(first.at).slice(0, 11), ""),
-    lists.length === 0 ? unlisted : String(changed.length),
+    lists.length === 0 ? unlisted : `${changed.length}${isPartial ? " or more" : ""}`,
     boots.join(", "),
     downtimeOf(own),
   ];

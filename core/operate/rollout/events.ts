@@ -2,7 +2,6 @@ import type { Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
 import type { MovedWorkload, Outlook } from "../../models/kubernetes/index.js";
 import type { Baseline, HostReading, NodeReading } from "../status/index.js";
 import type { Gate, Hook, HookTime } from "./config.js";
-import type { PackageChange } from "./packages.js";
 import type { Resident } from "./residents.js";
 
 /**
@@ -277,6 +276,13 @@ export interface GateResult {
   readonly restarts?: { readonly count: number; readonly ago: Micros };
   /** How long ago the unit of the gate last started. `restarts` leaves out a start by hand. */
   readonly startedAgo?: Micros;
+}
+
+/** `from` is "" for a new package, and `to` for one that was removed. Several versions, as of a kernel, are joined by commas. */
+export interface PackageChange {
+  readonly name: string;
+  readonly from: string;
+  readonly to: string;
 }
 
 /** The last lines of a unit for which the update of a host has failed. */

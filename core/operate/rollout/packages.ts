@@ -1,14 +1,8 @@
 /** What a patch did to the packages of a host. */
+import type { PackageChange } from "./events.js";
 import { isOfRollout, isPatched } from "./progress.js";
 import type { Context } from "./state.js";
 import type { Tracked } from "./tracked.js";
-
-/** `from` is "" for a new package, and `to` for one that was removed. Several versions, as of a kernel, are joined by commas. */
-export interface PackageChange {
-  readonly name: string;
-  readonly from: string;
-  readonly to: string;
-}
 
 /** Takes lines `NAME VERSION ARCHITECTURE`. */
 function versionsByName(lines: readonly string[]): Map<string, Set<string>> {

@@ -317,8 +317,11 @@ function judge(subject: Subject, note: Note): void {
   const healthyFor = Math.max(policy.healthyFor, needsTwoLooks ? ASK_AGAIN : 0);
   const hasMissedReboot = status.needsReboot && note.bootId !== "";
   if (note.version === "" ? hasMissedReboot : status.version !== note.version) {
+    const reason = status.rebootFor === undefined ? "" : ` for ${status.rebootFor}`;
     const found =
-      note.version === "" ? "still needs a reboot" : `runs ${status.version}, not ${note.version}`;
+      note.version === ""
+        ? `still needs a reboot${reason}`
+        : `runs ${status.version}, not ${note.version}`;
     fail(subject, note, { cause: "wrong-version", detail: `after its reboot, the host ${found}` });
     return;
   }

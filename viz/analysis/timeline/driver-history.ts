@@ -82,7 +82,10 @@ class DriverHistory {
 
   #start(fact: LoggedFact): void {
     const version = textOf(fact.data, "version");
-    const title = fact.data.back === true ? `back from ${version}` : `of ${version || "a reboot"}`;
+    const title =
+      fact.data.back === true
+        ? `back from ${version}`
+        : `of ${version || (fact.data.patches === true ? "a patch" : "a reboot")}`;
     // A driver that takes over goes on with the same rollout.
     if (title !== this.#title) {
       for (const states of [this.phases, this.waves, this.reasons])

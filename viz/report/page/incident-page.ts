@@ -138,7 +138,7 @@ function changeSections(timeline: Timeline): PageSection[] {
   const tables = change.tables.map(({ heads, rows }) =>
     tag("table", {}, tag("thead", {}, row("th", heads)), ...rows.map((cells) => row("td", cells))),
   );
-  return [{ id: "change", title: change.title, body: tables.join("") }];
+  return [{ id: "change", title: change.title, body: tables.join("<br>") }];
 }
 
 /** Entries of each list of an update service. */

@@ -1,7 +1,7 @@
 /** Whether the newest kernel in /boot is whole, and whether another one would fit. Hosts with slots or unified images have none there. */
 import type { BootRisk } from "../../../../core/operate/status/index.js";
 import type { Look } from "../look.js";
-import { dpkgOrder, rpmOrder } from "../systems/package-order.js";
+import { dpkgOrder, rpmOrder } from "../systems/index.js";
 
 export const KERNEL_FILE_SCRIPT = `if any "$R"/boot/vmlinu[xz]-[0-9]*; then
 (cd "$R/boot" && stat -L -c '%s %n' vmlinu* init*) 2>/dev/null | part boot-files cat

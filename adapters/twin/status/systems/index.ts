@@ -8,4 +8,5 @@ import { sysupdate } from "./sysupdate.js";
 
 /** The first one whose test holds is that of the host. */
 export const SYSTEMS: readonly System[] = [rauc, flatcar, rpmOstree, bootc, sysupdate, packages];
+export { dpkgOrder, rpmOrder } from "./package-order.js";
 export type { SystemStatus } from "./system.js";

@@ -136,6 +136,7 @@ const ENDINGS: readonly (readonly [
 const OF_PATCHES: typeof ENDINGS = [
   ["install-failed", /no space/i, "disk-full", "the disk of HOST was full (DETAIL)"],
   ["install-failed", /^/, "update-step-failed", "the command failed on HOST (DETAIL)"],
+  ["wrong-version", /^/, "update-step-failed", "on HOST, DETAIL"],
   ["unhealthy", "unjudged", "rollout-interrupted", "on HOST, DETAIL"],
   ["unhealthy", /^/, "bad-release", "HOST was not healthy after its patch: DETAIL"],
 ];

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Runner, RunVerdict } from "../../sim/runs/index.js";
-import { saying, withProgram } from "../cluster/testing.js";
-import { runSeeds, type SeedResult } from "./seeds.js";
-import { PASSED, violating } from "./testing/runner.js";
+import { runSeeds, type SeedResult } from "../search/index.js";
+import { PASSED, violating } from "../search/testing/runner.js";
+import { saying, withProgram } from "./testing.js";
 
 /** Runs 20 seeds, of which the tenth ends after the eleventh if they overlap. @param running - gets how many run at each start */
 function runWith(

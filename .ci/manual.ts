@@ -59,7 +59,7 @@ function report(line: string, isRight: boolean, evidence: string): void {
 
 /** `Passed`, `Failed`, `Could not tell`, or the mark of Node's test runner. */
 const verdictOf = (output: string): string | undefined =>
-  /^(?:Passed|Failed|Could not tell|✔|✖)/.exec(output)?.[0];
+  /^(?:orrery: passed .*\n)?(Passed|Failed|Could not tell|✔|✖)/.exec(output)?.[1];
 
 type Comparison = (output: string, shown: string) => boolean;
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { survey } from "../../../core/operate/status/index.js";
 import { parseStatus } from "./read.js";
-import { lookAt, type MockHost } from "./testing/mock-host.js";
+import { lookAt, type MockHost, NOW } from "./testing/mock-host.js";
 
 function statusOf(host: MockHost) {
   const status = parseStatus("h", lookAt(host));
@@ -131,4 +131,18 @@ test.each([
   };
   const { needsReboot, rebootFor, rebootDoubt } = statusOf({ programs: { dpkg: "" }, files });
   expect([needsReboot, rebootFor, rebootDoubt]).toEqual([reason !== undefined, reason, undefined]);
+});
+
+test.each([
+  [60, 0, true, undefined],
+  [60, 1000, false, "updates: needs root"],
+  [100_000, 1000, false, undefined],
+])("packages changed %i s ago, and user %i looks for a mapping", (age, uid, needsReboot, doubt) => {
+  const files = {
+    "proc/7/cgroup": "0::/system.slice/shop.service\n",
+    "proc/7/maps": uid === 0 ? "7f00-7f10 r-xp 0 fe:01 4711 /usr/lib/libz.so (deleted)\n" : "",
+  };
+  const programs = { dpkg: "", id: `echo ${uid}`, stat: `echo ${NOW - age}` };
+  const status = statusOf({ programs, files });
+  expect([status.needsReboot, status.rebootDoubt]).toEqual([needsReboot, doubt]);
 });

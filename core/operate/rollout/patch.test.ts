@@ -273,3 +273,13 @@ test.each([
   expect(world.now).toBeLessThan(within);
   expect(world.now).toBeGreaterThan(within / 10);
 });
+
+test("a retry judges a host that has failed late, although it has no pending packages", () => {
+  const world = fleet();
+  world.start({}, PATCH).finish();
+  const verdict = { state: "failed", detail: "it crashed", at: 0 } as const;
+  for (const host of world.hosts.slice(0, 1)) host.note &&= { ...host.note, verdict };
+  world.writes.length = 0;
+  world.start({}, { ...PATCH, retry: true, upToDate: ["h1", "h2", "h3"], epoch: HOUR }).finish();
+  expect(steps(world)).toBe("h1 install");
+});

@@ -21,7 +21,7 @@ test.each([
     "first-light",
     8,
     "core-1",
-    /^core-1 has installed 1010\.0\.0, but .* core-4 holds the reboot lock/,
+    /^core-1 has installed 1010\.0\.0, but .* core-2 holds the reboot lock/,
   ],
   ["update/lock-contention", 20, "web-2", /because etcd holds the reboot lock since 0:01:00/],
   ["update/safe-mode", 40, "web-1", /^web-1 has not come up since its reboot into 1010\.0\.0/],

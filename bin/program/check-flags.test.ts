@@ -257,6 +257,10 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--trial": { words: ["start:2"], refused: NEEDS_STEPS },
   "--setup": { words: ["POST /login"], refused: OF_CLIENT },
   "--header": { words: ["a:b"], refused: OF_CLIENT },
+  "--etcd": {
+    words: ["3.4"],
+    works: ({ origin }) => expect(origin.scenario.etcd.version).toBe("3.4"),
+  },
   "--no-etcd": { words: [], refused: NEEDS_PROGRAM },
   "--rollout": { words: ["policy.yaml"], refused: NEEDS_PROGRAM },
   "--require": { words: ["outage=5s"], refused: NEEDS_ROLLOUT },

@@ -37,15 +37,15 @@ function stored(log: string) {
 
 test("a search has the rules of this version and lives today, and its command names both", async () => {
   const { out, err } = await orrery("check", "--seeds", "2", "--workers", "1", "--out", "out");
-  const [, day] = /--rules 6 --date (\S+)/.exec(out) ?? [];
+  const [, day] = /--rules 7 --date (\S+)/.exec(out) ?? [];
   expect(isSoon(day)).toBe(true);
-  expect(stored("out/failure.orlog")).toEqual({ rules: 6, day });
+  expect(stored("out/failure.orlog")).toEqual({ rules: 7, day });
   expect(err).not.toContain("--rules");
 });
 
 test.each([
-  ["--date 2031-02-03", 6, "2031-02-03"],
-  ["--rules 3 --date 2031-02-03", 6, "2031-02-03"],
+  ["--date 2031-02-03", 7, "2031-02-03"],
+  ["--rules 3 --date 2031-02-03", 7, "2031-02-03"],
 ])("run %s has rules %i on %s", async (options, rules, day) => {
   const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...options.split(" "));
   expect(stored("run.orlog")).toEqual({ rules, day });
@@ -59,7 +59,7 @@ test.each([
   const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...options);
   const day = /another day, add --date (\S+)/.exec(err)?.[1];
   expect(isSoon(day)).toBe(true);
-  expect(stored("run.orlog")).toEqual({ rules: 6, day });
+  expect(stored("run.orlog")).toEqual({ rules: 7, day });
 });
 
 test("a scenario file with programs has the newest rules", async () => {
@@ -69,18 +69,18 @@ test("a scenario file with programs has the newest rules", async () => {
   );
   file("own.yaml", String(subject).replace(/^"programs": .*$/m, '"programs": ["app.mjs"],'));
   await orreryIn(folder, "run", "own.yaml", "--out", "own.orlog");
-  expect(stored("own.orlog").rules).toBe(6);
+  expect(stored("own.orlog").rules).toBe(7);
 });
 
 test.each([[[]], [["--rules", "2"]]])(
   "a check of one seed with %j fails, and its command names the rules that have run it",
   async (options) => {
     const { code, out } = await orrery("check", "--seeds", "1", ...options);
-    expect([code, out]).toEqual([1, expect.stringMatching(/--rules 6 --date/)]);
+    expect([code, out]).toEqual([1, expect.stringMatching(/--rules 7 --date/)]);
   },
 );
 
-const OTHER_VERSION = "came from another version of Orrery (rules 4, and this one has 6)";
+const OTHER_VERSION = "came from another version of Orrery (rules 4, and this one has 7)";
 file(
   "holds.mjs",
   "export const faults = {};\nexport const always = { holds: (now) => now.said('day').length < 99 };",
@@ -96,14 +96,14 @@ const passing = (command: string, ...words: string[]) =>
 test("a run under another number exits with 1 if it fails, and with 3 if it passes", async () => {
   const failed = await orrery("run", "--rules", "4");
   expect([failed.code, failed.err]).toEqual([1, expect.not.stringContaining(OTHER_VERSION)]);
-  expect((await passing("run", "--rules", "6")).code).toBe(0);
+  expect((await passing("run", "--rules", "7")).code).toBe(0);
   const passed = await passing("run", "--rules", "4");
   expect([passed.code, passed.out]).toEqual([3, expect.stringContaining(OTHER_VERSION)]);
 });
 
 test("a check that passes under another number has no verdict in any form of its report", async () => {
   const check = (...words: string[]) => passing("check", "--seeds", "1", ...words);
-  expect((await check("--rules", "6")).code).toBe(0);
+  expect((await check("--rules", "7")).code).toBe(0);
   const { code, out } = await check(
     "--options",
     file("old.yaml", "rules: 4"),
@@ -117,7 +117,7 @@ test("a check that passes under another number has no verdict in any form of its
   expect(out).toContain("#the-command-came-from-another-version");
   expect(readFileSync(at("old.xml"), "utf8")).toContain(OTHER_VERSION);
   const json = await check("--rules", "4", "--json");
-  expect([json.code, JSON.parse(json.out)]).toMatchObject([3, { outcome: "untested", rules: 6 }]);
+  expect([json.code, JSON.parse(json.out)]).toMatchObject([3, { outcome: "untested", rules: 7 }]);
 });
 
 test.each([
@@ -134,7 +134,7 @@ test.each([
 test("a kept failure has its own day, and passes now only if this version has kept it", async () => {
   const search = ["--seeds", "2", "--workers", "1", "--failures", "kept"];
   await orrery("check", ...search, "--date", "2031-02-03");
-  expect((await orrery("check", ...search)).out).toContain("--rules 6 --date 2031-02-03");
+  expect((await orrery("check", ...search)).out).toContain("--rules 7 --date 2031-02-03");
   expect((await passing("check", ...search)).out).toContain("passes now");
 
   const path = `kept/${readdirSync(at("kept"))[0]}`;
@@ -156,7 +156,7 @@ test("a kept failure has its own day, and passes now only if this version has ke
 });
 
 test.each([
-  ["--rules 7", "Expected 2 to 6. Later rules need a newer Orrery."],
+  ["--rules 8", "Expected 2 to 7. Later rules need a newer Orrery."],
   ["--date 30-02", "Expected a day such as"],
 ])("%s is refused", async (options, reason) => {
   expect(await orrery("run", ...options.split(" "))).toMatchObject({
@@ -170,10 +170,10 @@ test("a test names its rules and its day", async () => {
     .program("app.service", app, { copies: 1 })
     .never("tells the day", (now) => now.said("day").length > 0);
   const messageOf = (options: object) => subject.check(options).catch((error) => error.message);
-  expect(isSoon(/rules: 6, date: "(.*?)"/.exec(await messageOf({ seeds: 2 }))?.[1])).toBe(true);
-  expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1, rules: 6, date: ");
+  expect(isSoon(/rules: 7, date: "(.*?)"/.exec(await messageOf({ seeds: 2 }))?.[1])).toBe(true);
+  expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1, rules: 7, date: ");
   expect(await messageOf({ seed: 1, date: "2031-02-03" })).toContain('day "2031-02-03"');
-  expect(await messageOf({ rules: 1 })).toBe("rules: found 1, expected 2 to 6");
+  expect(await messageOf({ rules: 1 })).toBe("rules: found 1, expected 2 to 7");
 });
 
 test("a test under another number fails if its run does, and has no verdict otherwise", async () => {
@@ -182,8 +182,8 @@ test("a test under another number fails if its run does, and has no verdict othe
     cluster(options)
       .program("app.service", app, { copies: 1 })
       .always("tells few days", (now) => now.said("day").length < days);
-  await expect(subject(1).check({ seed: 1, rules: 4 })).rejects.toThrow("{ seed: 1, rules: 6,");
-  await subject(99).check({ seed: 1, rules: 6 });
+  await expect(subject(1).check({ seed: 1, rules: 4 })).rejects.toThrow("{ seed: 1, rules: 7,");
+  await subject(99).check({ seed: 1, rules: 7 });
   await expect(subject(99).check({ seed: 1, rules: 4 })).rejects.toThrow(OTHER_VERSION);
   const series = new ClusterSeries({ rules: 4 });
   await series.add(subject(99), 1, null);

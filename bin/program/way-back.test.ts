@@ -30,7 +30,7 @@ test("a kept failure repeats from two files, also when a later check finds it ag
 
 test("an options file stands for its options, and the command names the rules that have run it", async () => {
   expect(await wayBack("--rules 2 --env A=b")).toMatch(
-    /^run --options orrery.yaml --env A=b --seed \d+ --fault.* --rules 6/,
+    /^run --options orrery.yaml --env A=b --seed \d+ --fault.* --rules 7/,
   );
 });
 

@@ -96,7 +96,7 @@ ln -s ../till.service multi-user.target.wants/; systemctl daemon-reload; systemc
     await lab.onAll(`printf '[Service]\\nExecStart=sh /run/stall\\n' >/run/systemd/system/stall.service
 echo 'exec sleep infinity' >/run/stall; systemctl daemon-reload; systemctl start stall`);
     const install = "echo 'echo no licence; exit 1' >/run/stall; systemctl restart stall";
-    const patch = apply(`install: ${install}\n`, "--only", "h1");
+    const patch = apply(`install: ${install}\n`, "--only", "h1", "--accept", "next-boot");
     const { code } = await patch.finish();
     await lab.onAll("systemctl stop stall; systemctl reset-failed; rm /disk/rauc/orrery/note");
     expect(code).toBe(1);

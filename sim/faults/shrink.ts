@@ -208,7 +208,10 @@ class Search {
       ...others,
       each,
     ]);
-    return ((await this.#tryEach(plainer)) ?? -1) >= 0;
+    // The others may only bring about the step that this one waits for.
+    const { when, ...timed } = fault;
+    const alone = when !== undefined && others.length > 0 ? [[timed as Fault]] : [];
+    return ((await this.#tryEach([...alone, ...plainer])) ?? -1) >= 0;
   }
 }
 

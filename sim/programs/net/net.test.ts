@@ -135,7 +135,8 @@ describe("HTTP", () => {
   });
 
   test("reaches the v2 API and the gateway of a member", async () => {
-    expect((await sockets("etcd")).said("value")).toEqual(["two", "three"]);
+    const run = await runCase("sockets.mjs", "etcd", [], "40s", { version: "3.4" });
+    expect(run.said("value")).toEqual(["two", "three"]);
   });
 });
 

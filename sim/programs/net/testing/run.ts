@@ -19,11 +19,17 @@ export async function runCase(
   name: string,
   faults: Settings[] = [],
   duration = "40s",
+  etcd?: Settings,
 ) {
   const options = { copies: 2, args: [name], restart: "no" } as const;
   const programs = [programOf("app.service", new URL(file, import.meta.url), options)];
   const { scenario: given } = scenarioOf(
-    { hosts: 1, duration, faults: faults.length === 0 ? "none" : { plan: faults } },
+    {
+      hosts: 1,
+      duration,
+      ...(etcd && { etcd }),
+      faults: faults.length === 0 ? "none" : { plan: faults },
+    },
     { units: [], timeline: [], programs },
   );
   const scenario = withRulesAndDate(given, readDate("2031-02-03") ?? undefined);

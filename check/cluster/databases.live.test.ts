@@ -11,7 +11,7 @@ export async function count() {
   const socket = connect(new URL(process.env.REDIS_URL).port, "localhost");
   socket.write("INCR visits\\r\\n");
   const [reply] = await once(socket, "data");
-  socket.end();
+  socket.destroy();
   return Number(String(reply).slice(1));
 }`;
 

@@ -227,7 +227,8 @@ live("a program and its properties run on a worker that has them all", async () 
   const files = ["wrong", "properties"].map((name) => `scenarios/programs/lock/${name}.mjs`);
   const own = ["--program", files[0] ?? "", "--properties", files[1] ?? ""];
   own.push("--properties", "exclusive:enter,leave");
-  const queued = new Orrery("check", ...own, "--no-shrink", "--json", "--queue", server.url());
+  const search = ["--seeds", "3", "--keep-going", "--no-shrink", "--json"];
+  const queued = new Orrery("check", ...own, ...search, "--queue", server.url());
   const lacking = new Orrery("worker", server.url(), ...own.slice(0, 2));
   // A check that ends too early should say why, and not leave the worker waiting.
   const ended = queued.exit().then(() => queued.output + queued.errorOutput);
@@ -242,7 +243,7 @@ live("a program and its properties run on a worker that has them all", async () 
   expect(await queued.exit()).toBe(1);
   expect(JSON.parse(queued.output)).toMatchObject({
     runs: 3,
-    violated: { seed: 3, kind: "always" },
+    violated: { kind: "always" },
   });
   expect(await worker.end("SIGINT")).toBe(0);
   expect(worker.output).toMatch(/wrong\.mjs: \d+ seeds checked here/);

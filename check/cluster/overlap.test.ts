@@ -46,17 +46,18 @@ test("tests that overlap get the verdicts that they get alone", async () => {
     .during(async (world) => {
       most = Math.max(most, ++open);
       await world.sleep("1s");
-      open--;
       await world.call("worker-1", "addJob", { id: 7 });
       await world.until((now) => now.said("started").length > 0);
       world.kill("worker-1");
       await world.until((now) => now.said("finished").length > 0);
+      open--;
     });
   const tasks = tasksOf(tested, 8);
   const alone = await inTurn(tasks);
   expect(alone.every(({ crash, script = [] }) => crash === null && script.length > 1)).toBe(true);
   expect(most).toBe(1);
-  expect(await inPairs(tasks)).toEqual(alone);
+  // A run gives way only while its thread is still working, so whether two overlap depends on the machine.
+  for (let round = 0; round < 50 && most < 2; round++) expect(await inPairs(tasks)).toEqual(alone);
   expect(most).toBe(2);
 });
 

@@ -203,8 +203,8 @@ export function Dialog({
     setProblem(null);
     for (const step of changes(form))
       await (step.kind === "verify" ? verify(step) : write("change", step));
-    // The next screen may show what was added, and this one what is gone now.
-    if (next !== undefined) await refresh([pathOf("overview")]);
+    // A form that is opened next must begin with what was saved. A screen that is left is not read again, because it may show what is gone now.
+    await refresh(next === undefined ? undefined : [pathOf("overview")]);
     dialog.current?.close();
     onDone?.();
     if (next !== undefined) go(next);

@@ -23,9 +23,20 @@ const NOTHING: Received<never> = { value: null, error: null, to: null };
 
 const polls = new Map<string, () => Promise<void>>();
 
+const refreshes = new Set<Promise<unknown>>();
+
 /** Reads these paths again now; by default all that are on the screen. */
 export async function refresh(paths = [...polls.keys()]): Promise<void> {
-  await Promise.all(paths.map((path) => polls.get(path)?.()));
+  const reads = Promise.all(paths.map((path) => polls.get(path)?.()));
+  refreshes.add(reads);
+  await reads;
+  refreshes.delete(reads);
+}
+
+/** Acts at once, or when the page shows the last change. A form that opened earlier would begin with the old values. */
+export function afterRefresh(act: () => void): void {
+  if (refreshes.size === 0) act();
+  else void Promise.all(refreshes).then(act);
 }
 
 /** Reads a path again and again. A hidden tab does so less often, which is enough for its title. */

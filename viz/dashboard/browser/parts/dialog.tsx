@@ -13,7 +13,7 @@ import type { GroupView } from "../../../../core/dashboard/index.js";
 import type { Change } from "../../../../core/operate/update-server/index.js";
 import { go } from "../address.js";
 import { messageOf, pathOf, request } from "../client.js";
-import { refresh } from "../polling.js";
+import { afterRefresh, refresh } from "../polling.js";
 import { useSession, write } from "../session.js";
 import { endedText } from "../verdict.js";
 import { Notice } from "./layout.js";
@@ -48,7 +48,7 @@ export function Opener({
   if (needs !== undefined && !can(needs)) return null;
   return (
     <OnClose value={() => setOpen(false)}>
-      <Button {...button} onClick={() => setOpen(true)} />
+      <Button {...button} onClick={() => afterRefresh(() => setOpen(true))} />
       {isOpen && children}
     </OnClose>
   );
@@ -203,8 +203,8 @@ export function Dialog({
     setProblem(null);
     for (const step of changes(form))
       await (step.kind === "verify" ? verify(step) : write("change", step));
-    // A form that is opened next must begin with what was saved. A screen that is left is not read again, because it may show what is gone now.
-    await refresh(next === undefined ? undefined : [pathOf("overview")]);
+    // The next screen may show what was added, and this one what is gone now.
+    if (next !== undefined) await refresh([pathOf("overview")]);
     dialog.current?.close();
     onDone?.();
     if (next !== undefined) go(next);

@@ -1,14 +1,7 @@
 /** The keys under `spec` of the objects that configure upgrades. Any other key could change the rollout, so it is a doubt. */
-import { type Field, isObject } from "../field.js";
+import type { Field } from "../field.js";
+import { type Keys, unlistedKeys } from "../known-keys.js";
 import { sourceOf } from "./found.js";
-
-/**
- * What is known about each key of an object, or of each item of a list. A `harmless` key, with all that is under it, changes neither
- * which nodes go when nor what happens to their pods. A key that is `harmless-if-true` then asks for what the model does anyway.
- */
-interface Keys {
-  readonly [key: string]: "read" | "harmless" | "harmless-if-true" | Keys;
-}
 
 const SELECTOR: Keys = { matchLabels: "read", matchExpressions: "read" };
 
@@ -108,19 +101,8 @@ const KINDS = { Plan: PLAN, TalosUpgrade: TALOS_UPGRADE, KubernetesUpgrade: KUBE
 /** Returns a clause for each key that is neither read nor known to be harmless. */
 export function unreadKeys(objects: readonly Field[], kind: keyof typeof KINDS): string[] {
   return objects.flatMap((object) =>
-    [...new Set(unlisted(object.get("spec").value, KINDS[kind], "spec"))].map(
+    [...new Set(unlistedKeys(object.get("spec").value, KINDS[kind], "spec"))].map(
       (path) => `${sourceOf(object, kind)} has ${path}, which isn't read`,
     ),
   );
-}
-
-function unlisted(value: unknown, keys: Keys, path: string): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => unlisted(item, keys, path));
-  if (!isObject(value)) return [];
-  return Object.entries(value).flatMap(([key, inner]) => {
-    const known = Object.hasOwn(keys, key) ? keys[key] : undefined;
-    if (typeof known === "object") return unlisted(inner, known, `${path}.${key}`);
-    const isKnown = known === "harmless-if-true" ? inner === true : known !== undefined;
-    return isKnown || inner === null ? [] : `${path}.${key}`;
-  });
 }

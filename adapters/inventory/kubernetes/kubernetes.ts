@@ -10,7 +10,7 @@ import { Coverage } from "./coverage.js";
 import { type DescribedNode, describeNodes, PAUSE_ANNOTATIONS } from "./hosts.js";
 import { fullName, namespaceOf } from "./names.js";
 import { podRows } from "./pods.js";
-import { type Change, SnapshotReader, WORKLOAD_KINDS } from "./snapshot/index.js";
+import { type Change, SnapshotReader, UnreadFields, WORKLOAD_KINDS } from "./snapshot/index.js";
 
 /** Whether a document is an object of Kubernetes, or a list of them. */
 export function isKubernetes({ value }: Field): boolean {
@@ -62,6 +62,7 @@ export class KubernetesReader {
   #namespace = "default";
   readonly #nodeNumbers = new Map<string, number>();
   readonly #coverage = new Coverage();
+  readonly #unread = new UnreadFields();
   readonly #changes = new Map<string, Change>();
   /** The last file with pods that have a node. */
   #fileOfPods: Problems | null = null;
@@ -123,17 +124,23 @@ export class KubernetesReader {
   /** What the objects lack, given what their sources are known to lack. Call it after `finish`. */
   gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
     const lacks = this.#lacks.map((reason): Doubt => ({ about: "pods", reason }));
-    return this.#coverage.gaps([...known, ...lacks], this.#snapshot.missingForWebhooks());
+    const unread = this.#unread.doubts().map((reason): Doubt => ({ about: "placement", reason }));
+    return this.#coverage.gaps(
+      [...known, ...lacks, ...unread],
+      this.#snapshot.missingForWebhooks(),
+    );
   }
 
   /** @param isAlone - whether it is in neither a list nor a dump */
   #addObject(kind: string, object: Field, file: Problems, isAlone: boolean): void {
     const isTwin = this.#isTwin(kind, object, file);
+    this.#unread.add(kind, object);
     if (kind === "poddisruptionbudget" || WORKLOAD_KINDS.has(kind)) {
       const key = `${kind} ${namespaceOf(object)}/${object.get("metadata", "name").text()}`;
       const isLater = this.#fileOfPods !== null && this.#fileOfPods !== file;
       if ((isTwin || (isAlone && isLater)) && isManifest(object)) {
         this.#changes.set(key, [kind, object]);
+        this.#unread.addTemplate(object);
         this.#other(kind, object);
         return;
       }
@@ -259,6 +266,8 @@ export class KubernetesReader {
       problems.refuse(found[1]?.spot ?? START, "E_INVENTORY_VALUE", what, expected, advice);
       return null;
     }
+    if (kindOf(object) === "pod") this.#unread.add("pod", object);
+    else this.#unread.addTemplate(object);
     const name = object.get("metadata", "name").text() || problems.file;
     return { name, ...this.#snapshot.manifestOf(object, namespaceOf(object) || this.#namespace) };
   }

@@ -7,9 +7,15 @@ import { readAmounts } from "./amounts.js";
  * the overhead of its runtime. Init containers run one after the other, beside the sidecars that started before them.
  * With the pod's `status`, a resize under way counts.
  */
-export function requestsOf(spec: Field, status: Field | null = null): Sizes {
-  const requestsIn = (container: Field): Map<string, number> =>
-    resized(ownRequests(container), container, status);
+export function requestsOf(spec: Field, status?: Field): Sizes {
+  const statuses = ["containerStatuses", "initContainerStatuses"].flatMap(
+    (key) => status?.get(key).items() ?? [],
+  );
+  const requestsIn = (container: Field): Map<string, number> => {
+    const name = container.get("name").text();
+    const own = statuses.find((each) => each.get("name").text() === name);
+    return resized(ownRequests(container), own, status);
+  };
   const sidecars = new Map<string, number>();
   const start = new Map<string, number>();
   for (const container of spec.get("initContainers").items()) {
@@ -24,7 +30,9 @@ export function requestsOf(spec: Field, status: Field | null = null): Sizes {
   raise(total, start);
   // Requests of the whole pod replace those of its containers. Its limits stand in only where these request nothing.
   const requested = spec.get("resources", "requests");
-  for (const [name, amount] of ownRequests(spec)) {
+  // The status has amounts for the whole pod even if only its containers have requests.
+  const whole = resized(ownRequests(spec), requested.isMissing ? undefined : status, status);
+  for (const [name, amount] of whole) {
     if (!total.has(name) || !requested.get(name).isMissing) total.set(name, amount);
   }
   add(total, readAmounts(spec.get("overhead")));
@@ -41,18 +49,18 @@ function ownRequests(container: Field): Map<string, number> {
   return requests;
 }
 
-/** During a resize a container takes the most of what it wants, was granted and has, unless the node can never grant it. */
+/**
+ * During a resize, a container or a whole pod takes the most of what it wants, was granted and has, unless the node can never grant
+ * it. Follows `PodRequests` in k8s.io/component-helpers 0.37.
+ *
+ * @param own - the status of that container, or of the pod
+ */
 function resized(
   wanted: Map<string, number>,
-  container: Field,
-  status: Field | null,
+  own: Field | undefined,
+  status: Field | undefined,
 ): Map<string, number> {
-  if (status === null) return wanted;
-  const name = container.get("name").text();
-  const own = ["containerStatuses", "initContainerStatuses"]
-    .flatMap((key) => status.get(key).items())
-    .find((each) => each.get("name").text() === name);
-  if (own === undefined || own.get("resources").isMissing) return wanted;
+  if (status === undefined || own === undefined || own.get("resources").isMissing) return wanted;
   const isInfeasible = status
     .get("conditions")
     .items()

@@ -7,6 +7,7 @@
  */
 
 export type { Change } from "./changes.js";
+export { UnreadFields } from "./fields.js";
 export { NODE_DRAIN_POLICY } from "./operators/longhorn.js";
 export { compares, readToleration } from "./pod-spec.js";
 export { AUTOSCALER_STATUS } from "./pools.js";

@@ -15,6 +15,7 @@ import {
 } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { requestsOf } from "../requests.js";
+import { INLINE_DISKS } from "./fields.js";
 import { finalizerHolds } from "./holds.js";
 import { joinHooks, readHook } from "./pre-stop.js";
 import {
@@ -157,14 +158,21 @@ const DOUBTS: readonly (readonly [applies: (spec: Field) => boolean, doubt: stri
   [(spec) => spec.get("tolerations").items().some(compares), "it has a toleration with Gt or Lt"],
   [(spec) => spec.get("schedulingGates").items().length > 0, "it has a scheduling gate"],
   [
-    (spec) =>
-      spec
-        .get("volumes")
-        .items()
-        .some((each) => !each.get("ephemeral").isMissing),
-    "it needs a new volume",
+    // `workloadRef` is the name of that field in 1.35.
+    (spec) => !spec.get("schedulingGroup").isMissing || !spec.get("workloadRef").isMissing,
+    "it is scheduled together with a group of pods",
   ],
+  [(spec) => hasVolume(spec, ["ephemeral"]), "it needs a new volume"],
+  [(spec) => hasVolume(spec, INLINE_DISKS), "it names a disk without a claim"],
 ];
+
+const hasVolume = (spec: Field, types: readonly string[]): boolean =>
+  spec
+    .get("volumes")
+    .items()
+    .some((volume) =>
+      volume.entries().some(([key, each]) => types.includes(key) && !each.isMissing),
+    );
 
 export function readToleration(toleration: Field): Toleration {
   const effect = toleration.get("effect");

@@ -23,5 +23,5 @@ export {
   labSettings,
   testLabSettings,
 } from "./settings.js";
-export { hasProgram, whyNoLab, whyNoVm } from "./shell.js";
+export { hasProgram, place, run, shell, whyNoLab, whyNoVm } from "./shell.js";
 export { vmImage } from "./vm.js";

@@ -133,8 +133,12 @@ function pendingProperty(
   const displaced = new Set(resize?.unplaced);
   const pods = waiting.pods.filter((pod) => !displaced.has(pod));
   if (kubernetes === undefined || pods.length === 0) return [];
-  // Where an autoscaler can add a node, pods wait for a few minutes every day.
-  if (kubernetes.pools?.some((pool) => canGrow(kubernetes, pool))) return [];
+  if (kubernetes.pools?.some((pool) => canGrow(kubernetes, pool))) {
+    // Where an autoscaler can add a node, pods wait for a few minutes every day.
+    if (waiting.reasons.every(({ fitsNewNode }) => fitsNewNode !== false)) return [];
+    const detail = `a new node like the present ones would not give a place to all of ${namesText(pods)}`;
+    return [{ name: "pending", state: "open", detail }];
+  }
   // The scheduler has refused these for a reason that Orrery doesn't model, such as an unbound claim.
   const unexplained = new Set(
     kubernetes.pods.filter(({ isStuck }) => isStuck).map(({ name }) => name),

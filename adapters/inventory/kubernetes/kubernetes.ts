@@ -10,7 +10,7 @@ import { Coverage } from "./coverage.js";
 import { type DescribedNode, describeNodes, PAUSE_ANNOTATIONS } from "./hosts.js";
 import { fullName, namespaceOf } from "./names.js";
 import { podRows } from "./pods.js";
-import { type Change, SnapshotReader, UnreadFields, WORKLOAD_KINDS } from "./snapshot/index.js";
+import { CHANGED_KINDS, type Change, SnapshotReader, UnreadFields } from "./snapshot/index.js";
 
 /** Whether a document is an object of Kubernetes, or a list of them. */
 export function isKubernetes({ value }: Field): boolean {
@@ -64,10 +64,13 @@ export class KubernetesReader {
   readonly #coverage = new Coverage();
   readonly #unread = new UnreadFields();
   readonly #changes = new Map<string, Change>();
+  /** Changes that were saved from a cluster, with their files. Beside running pods, such an object is part of a newer dump. */
+  readonly #saved = new Map<string, Problems>();
+  readonly #filesWithPods = new Set<Problems>();
   /** The last file with pods that have a node. */
   #fileOfPods: Problems | null = null;
-  /** Why pods may be missing. */
-  #lacks: readonly string[] = [];
+  /** Why the snapshot may not be the cluster that was asked about. */
+  readonly #doubts: Doubt[] = [];
   #pods = 0;
   #isUsed = false;
   readonly #other: (kind: string, object: Field) => boolean;
@@ -123,10 +126,9 @@ export class KubernetesReader {
 
   /** What the objects lack, given what their sources are known to lack. Call it after `finish`. */
   gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
-    const lacks = this.#lacks.map((reason): Doubt => ({ about: "pods", reason }));
     const unread = this.#unread.doubts().map((reason): Doubt => ({ about: "placement", reason }));
     return this.#coverage.gaps(
-      [...known, ...lacks, ...unread],
+      [...known, ...this.#doubts, ...unread],
       this.#snapshot.missingForWebhooks(),
     );
   }
@@ -135,22 +137,38 @@ export class KubernetesReader {
   #addObject(kind: string, object: Field, file: Problems, isAlone: boolean): void {
     const isTwin = this.#isTwin(kind, object, file);
     this.#unread.add(kind, object);
-    if (kind === "poddisruptionbudget" || WORKLOAD_KINDS.has(kind)) {
+    const isLater = isAlone && this.#fileOfPods !== null && this.#fileOfPods !== file;
+    if (kind === "poddisruptionbudget" || CHANGED_KINDS.has(kind)) {
       const key = `${kind} ${namespaceOf(object)}/${object.get("metadata", "name").text()}`;
-      const isLater = this.#fileOfPods !== null && this.#fileOfPods !== file;
-      if ((isTwin || (isAlone && isLater)) && isManifest(object)) {
+      // A budget that is saved in a file of its own brings its status and its owner.
+      const mayBeEdited = isTwin || (isLater && kind !== "poddisruptionbudget");
+      this.#changes.delete(key);
+      this.#saved.delete(key);
+      if (mayBeEdited || (isLater && isManifest(object))) {
+        if (!isManifest(object)) this.#saved.set(key, file);
         this.#changes.set(key, [kind, object]);
         this.#unread.addTemplate(object);
+        if (kind === "daemonset") this.#snapshot.add(kind, object, true);
         this.#other(kind, object);
         return;
       }
-      this.#changes.delete(key);
     } else if (kind === "pod") {
-      if (!object.get("spec", "nodeName").isMissing) this.#fileOfPods = file;
+      if (!object.get("spec", "nodeName").isMissing) {
+        this.#fileOfPods = file;
+        this.#filesWithPods.add(file);
+      }
       // Applying a manifest moves no pod. `helm template` also prints the pods of tests, which no release runs.
       else if (isManifest(object) && (isTwin || isHook(object))) return;
     } else if (kind === "node") {
       this.#addNode(object, isTwin);
+      return;
+    } else if (isLater && isManifest(object) && hasPods(object)) {
+      const title = `${object.get("kind").text()} ${fullName(object)}`;
+      if (kind === "job" || kind === "cronjob") this.#leftOut.add("manifests of Jobs and CronJobs");
+      else {
+        const reason = `the pods of ${title} are not planned; describe them as a Deployment`;
+        this.#doubts.push({ about: "pods", reason });
+      }
       return;
     }
     if (kind === "pod" && !isTwin && ++this.#pods > PODS_MAX) {
@@ -203,11 +221,22 @@ export class KubernetesReader {
   finish(problems: Problems, namespace?: string): Rows {
     this.#files.clear();
     this.#namespace = namespace ?? "default";
+    for (const [key, file] of this.#saved) {
+      const change = this.#changes.get(key);
+      if (change === undefined || !this.#filesWithPods.has(file)) continue;
+      this.#snapshot.add(...change);
+      this.#changes.delete(key);
+    }
     const { doubts, remarks } = this.#snapshot.apply([...this.#changes.values()], namespace);
     const { idle, unlisted } = this.#snapshot.withoutPods();
     const lack = `the input lacks the running pods of ${namesText(unlisted, NAMES_SHOWN)}; list the pods of all namespaces, with -A`;
-    this.#lacks = unlisted.length === 0 ? doubts : [...doubts, lack];
-    const { cluster, snapshot: kubernetes } = this.#snapshot.finish();
+    for (const reason of unlisted.length === 0 ? doubts : [...doubts, lack])
+      this.#doubts.push({ about: "pods", reason });
+    const { cluster, homeless, snapshot: kubernetes } = this.#snapshot.finish();
+    if (homeless.length > 0) {
+      const reason = `the change leaves no place for ${namesText(homeless)}; see orrery plan capacity`;
+      this.#doubts.push({ about: "evictions", reason });
+    }
     const gpu = gpuOf(kubernetes.nodes);
     const { budgets, labelKeys, pods } = podRows(kubernetes, cluster, gpu);
     const nodes = kubernetes.nodes.map((node, i): DescribedNode => {
@@ -257,7 +286,7 @@ export class KubernetesReader {
     const found = documents
       .filter(isKubernetes)
       .flatMap((document) => itemsOf(document) ?? document)
-      .filter((object) => TEMPLATES.some((path) => hasContainers(object.value, path)));
+      .filter(hasPods);
     const [object] = found;
     if (object === undefined || found.length > 1) {
       const what = found.length === 0 ? "no pod" : `${found.length} pods or workloads`;
@@ -278,6 +307,8 @@ const isHook = (pod: Field): boolean =>
 
 /** Where a Pod, a workload and a CronJob have their containers. */
 const TEMPLATES = ["spec", "spec template spec", "spec jobTemplate spec template spec"];
+
+const hasPods = ({ value }: Field): boolean => TEMPLATES.some((path) => hasContainers(value, path));
 
 function hasContainers(object: unknown, path: string): boolean {
   const at = (value: unknown, key: string): unknown => (isObject(value) ? value[key] : undefined);

@@ -139,3 +139,17 @@ export function readStatus(cell: string): Cell<boolean> {
   if (DOWN.test(text) || NO.test(text)) return { ok: true, value: false };
   return { ok: false, expected: "up or down, or ignore the column with --columns ignore=NAME" };
 }
+
+/** The smallest instances have four times as much. Millicores that are read as cores leave less even to the largest ones. */
+const BYTES_PER_CORE_MIN = 64 * 2 ** 20;
+
+/** Refuses more cores than a machine with that memory can have. */
+export function plausibleCpu(cpu: Cell<number>, memoryBytes: number | undefined): Cell<number> {
+  if (!cpu.ok || memoryBytes === undefined) return cpu;
+  const cores = cpu.value / 1_000;
+  if (memoryBytes >= cores * BYTES_PER_CORE_MIN) return cpu;
+  return {
+    ok: false,
+    expected: `cores, but ${cores} are too many for the memory of this row. For millicores, write ${cores}m, or name the column cpu_milli`,
+  };
+}

@@ -4,6 +4,7 @@ import type { Flaw, HostRow } from "../rows.js";
 import {
   type Cell,
   type Decimals,
+  plausibleCpu,
   readCount,
   readCpu,
   readFlag,
@@ -147,11 +148,13 @@ function sizesOf(
   decimals: Decimals,
 ): HostRow["sizes"] {
   const sizes = new Map<string, number>();
-  const cpu = reader.value(record, "cpu", (cell, { unit }) => readCpu(cell, unit, decimals));
-  if (cpu !== null) sizes.set("cpu", cpu);
   const memory = reader.value(record, "memory", (cell, { unit }) => {
     return readMemory(cell, unit, decimals);
   });
+  const cpu = reader.value(record, "cpu", (cell, { unit }) =>
+    plausibleCpu(readCpu(cell, unit, decimals), memory || undefined),
+  );
+  if (cpu !== null) sizes.set("cpu", cpu);
   if (memory !== null) sizes.set("memory", memory);
   return sizes.size === 0 ? null : sizes.set("gpu", gpu);
 }

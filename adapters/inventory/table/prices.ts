@@ -5,6 +5,7 @@ import { decodeInput } from "../text.js";
 import {
   type Cell,
   type Decimals,
+  plausibleCpu,
   readCpu,
   readMemory,
   readMillionths,
@@ -283,17 +284,3 @@ const isSameCurrency = (a: string, b: string | null): boolean =>
 
 const aboveZero = (cell: Cell<number>): Cell<number> =>
   cell.ok && cell.value === 0 ? { ok: false, expected: "an amount above 0" } : cell;
-
-/** The smallest instances have four times as much. Millicores that are read as cores leave less even to the largest ones. */
-const BYTES_PER_CORE_MIN = 64 * 2 ** 20;
-
-/** Refuses more cores than a machine with that memory can have. */
-function plausibleCpu(cpu: Cell<number>, memoryBytes: number | undefined): Cell<number> {
-  if (!cpu.ok || memoryBytes === undefined) return cpu;
-  const cores = cpu.value / 1_000;
-  if (memoryBytes >= cores * BYTES_PER_CORE_MIN) return cpu;
-  return {
-    ok: false,
-    expected: `cores, but ${cores} are too many for the memory of this row. For millicores, write ${cores}m, or name the column cpu_milli`,
-  };
-}

@@ -87,6 +87,7 @@ test.each([
   [",4,", ",-4,", "a number of cores"],
   [",4,", ',"1,250",', "separator of thousands"],
   [",4,", ",1e99,", "a number of cores"],
+  [",4,", ",3920,", "For millicores, write 3920m"],
   ["true", "maybe", "true or false"],
   ["node-1,4,", "node-1,4,5,", "9, as in the header"],
   ["node-2", "Total", "Remove the row"],

@@ -11,6 +11,7 @@ import {
   type PriceList,
   poolName,
   unpricedTypes,
+  unsizedPods,
   withFixedPools,
 } from "../../../core/operate/capacity/index.js";
 import { groupBy } from "../../../core/text/words/index.js";
@@ -65,10 +66,8 @@ export function planNodes(
 }
 
 /** Without pods, or with only some of them, fewer nodes would always seem enough. */
-function refuseUnsearchable(
-  { doubts = [], hosts, pods }: Inventory,
-  { fit, manifest }: CapacityQuestion,
-): void {
+function refuseUnsearchable(inventory: Inventory, { fit, manifest }: CapacityQuestion): void {
+  const { doubts = [], hosts, pods } = inventory;
   if (hosts.every(({ capacity }) => capacity === null)) {
     refuseFlag(
       "--find nodes for hosts of unknown size",
@@ -82,6 +81,14 @@ function refuseUnsearchable(
       `--find nodes, although ${missing.reason}`,
       "all pods that the nodes must carry",
       "Read the whole cluster.",
+    );
+  }
+  const unsized = unsizedPods(inventory);
+  if (unsized !== null) {
+    refuseFlag(
+      `--find nodes, although ${unsized}`,
+      "the sizes of the pods",
+      "Give them requests, or add pods.metrics.k8s.io to the dump.",
     );
   }
   if (pods.length === 0 && fit === null && manifest === undefined) {

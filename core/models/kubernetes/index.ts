@@ -112,6 +112,7 @@ export {
   CORDON,
   covers,
   parseSelector,
+  runsDaemon,
   selectorOf,
   selects,
   selectsNode,

@@ -3,6 +3,7 @@ import {
   NODE_NAME,
   type Node,
   type NodeTerms,
+  type PodSpec,
   type Requirement,
   type Selector,
   type Taint,
@@ -87,6 +88,12 @@ export function barringTaint(node: Node, tolerations: readonly Toleration[]): Ta
   }
   return null;
 }
+
+/** Whether a DaemonSet with such pods wants one on a node, with or without room for it. */
+export const runsDaemon = (
+  node: Node,
+  { nodeAffinity, tolerations }: Pick<PodSpec, "nodeAffinity" | "tolerations">,
+): boolean => selectsNode(nodeAffinity, node) && barringTaint(node, tolerations) === null;
 
 /** Kubernetes adds it to a cordoned node. */
 export const CORDON: Taint = {

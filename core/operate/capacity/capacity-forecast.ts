@@ -14,6 +14,7 @@ import { judgeLimit } from "./limits.js";
 import { type Asked, eachLoss, lossesOf, spellingDoubts, withDomain } from "./losses.js";
 import { resized } from "./resize.js";
 import { eachBatch, rollingUpdate } from "./rolling.js";
+import { overfilledHosts, unsizedPods } from "./sizes.js";
 import { strandedAmounts } from "./stranded.js";
 
 /**
@@ -106,7 +107,12 @@ function atRest(before: Inventory, question: CapacityQuestion): AtRest {
         ({ about }) => about !== "policy" && (about !== "evictions" || question.down !== null),
       )
       .map(({ reason }) => reason);
-  const doubts = [...reasonsOf(inventory.doubts), ...spellingDoubts(inventory, lose)];
+  const ofSizes = [overfilledHosts(inventory, uses), resize?.removed.length && unsizedPods(before)];
+  const doubts = [
+    ...reasonsOf(inventory.doubts),
+    ...spellingDoubts(inventory, lose),
+    ...ofSizes.filter((doubt) => typeof doubt === "string"),
+  ];
   const forecast: CapacityForecast = {
     format: 1,
     mode:

@@ -40,7 +40,8 @@ export function fewestHosts(cluster: Cluster): Fewest {
   const packed = packAnew(placer, podsOn.flat(), share);
   space.undo(mark);
   const hosts = packed !== null && packed < used ? packed : emptied(space, placer, podsOn, share);
-  return { ...lowerBound(suppliesOf(space, podsOn)), hosts };
+  const least = lowerBound(suppliesOf(space, podsOn));
+  return { ...least, hosts: Math.max(hosts, least.bound) };
 }
 
 /** Each replica of a volume needs a host of its own. */
@@ -128,7 +129,6 @@ function fullHostsFirst(
   };
 }
 
-/** A host whose pods request more than it has can keep them. */
 function suppliesOf(space: Space, podsOn: readonly (readonly Kind[])[]): Supply[] {
   return space.resources.map(({ name }, i) => {
     const used = podsOn.map((pods) =>
@@ -137,7 +137,7 @@ function suppliesOf(space: Space, podsOn: readonly (readonly Kind[])[]): Supply[
     return {
       resource: name,
       needed: used.reduce((sum, amount) => sum + amount, 0),
-      sizes: used.map((amount, host) => Math.max(amount, space.freeOf(host, i))),
+      sizes: used.map((_, host) => Math.max(0, space.freeOf(host, i))),
     };
   });
 }

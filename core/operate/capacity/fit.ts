@@ -3,6 +3,7 @@ import {
   PLAIN_SPEC,
   type PodSpec,
   type Quantities,
+  runsDaemon,
   type Snapshot,
 } from "../../models/kubernetes/index.js";
 import { CARD, parts } from "./cards.js";
@@ -48,11 +49,25 @@ export function fitsOf(
     const limited = scheduledFits(space, size, kubernetes, spec, seed, admitted.pods);
     fits = { ...limited, fit: { ...limited.fit, admission } };
   }
+  if (manifest.isDaemonSet) fits = oneOnEachHost(space, fits, spec, kubernetes);
   const doubts = [...spec.doubts, ...(kubernetes === undefined ? lostIn(resources, spec) : [])];
   return {
     ...fits,
     fit: { ...fits.fit, manifest: name, doubts, ...(replicas !== undefined && { replicas }) },
   };
+}
+
+function oneOnEachHost(space: Space, fits: Fits, spec: PodSpec, snapshot?: Snapshot): Fits {
+  const perHost = fits.perHost.map((pods) => Math.min(pods, 1));
+  const isWanted = space.hosts.map((_, host) => {
+    const node = snapshot?.nodes[host];
+    return (
+      isSized(space, host) && (node ? runsDaemon(node, spec) : space.hosts[host]?.isOpen === true)
+    );
+  });
+  const full = space.hosts.filter((_, host) => isWanted[host] && perHost[host] === 0);
+  const fit = summary(space, fits.fit.size, perHost, [], isWanted);
+  return { perHost, fit: { ...fit, full: full.map(({ name }) => name) } };
 }
 
 /** The name of a resource in Kubernetes, and how many of the inventory's units make one of its own. */

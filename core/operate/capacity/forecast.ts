@@ -221,6 +221,8 @@ export interface Fit {
   readonly manifest?: string;
   /** How many pods the manifest asks for, if it says so. */
   readonly replicas?: number;
+  /** For a DaemonSet, the hosts that have no room for its pod. */
+  readonly full?: readonly string[];
   /** Present if admission is the limit: why it refuses the next pod, and for how many the hosts have room. */
   readonly admission?: {
     /** Why admission refuses the next pod. */

@@ -41,3 +41,4 @@ export type {
 export { doubtAboutFit, judgeLimit, judgeRoom } from "./limits.js";
 export { lossesOf } from "./losses.js";
 export { withFixedPools } from "./resize.js";
+export { unsizedPods } from "./sizes.js";

@@ -25,6 +25,8 @@ export interface Manifest {
   readonly spec: PodSpec;
   /** Absent if it states none. */
   readonly replicas?: number;
+  /** Present if it wants one pod on each host that its rules allow. */
+  readonly isDaemonSet?: true;
   /** How many such pods the API creates, and why it refuses the next, as a predicate. Absent if it has no limit. */
   readonly admitted?: { readonly pods: number; readonly refusal: string };
 }

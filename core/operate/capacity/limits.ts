@@ -160,6 +160,7 @@ function findingsOf(
       return {
         broken: [
           crowded,
+          fit.full?.[0] && `the DaemonSet's pod has no room on ${namesText(fit.full)}`,
           ...short.map(
             ({ isAtLeast, pods, when }) => !isAtLeast && `room for only ${pods} ${when}`,
           ),

@@ -2,24 +2,20 @@ import { selects } from "../../../../core/models/kubernetes/index.js";
 import { counted } from "../../../../core/text/words/index.js";
 import type { Field } from "../../field.js";
 import { namespaceOf } from "../names.js";
-import { type BudgetDraft, readBudget } from "./budgets.js";
+import { readBudget } from "./budgets.js";
+import { applyDaemonSet } from "./daemon-sets.js";
+import { type DraftedPod, type Drafts, keyOf, waitingPod } from "./drafts.js";
+import { differsFor, rollsPods } from "./new-template.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
-import type { PodDraft } from "./pods.js";
+import { readTemplate, type Template } from "./templates.js";
 import { nameOf, readInteger } from "./values.js";
-import { WORKLOAD_KINDS, type Workloads } from "./workloads.js";
+import { WORKLOAD_KINDS } from "./workloads.js";
 
-export type DraftedPod = PodDraft & {
-  readonly spec: SpecDraft;
-  /** The JSON of `heritageOf`. A pod that a manifest adds has none. */
-  readonly heritage?: string;
-};
-
-/** What manifests change. Pods and budgets are keyed by `namespace/name`. */
-export interface Drafts {
-  readonly pods: Map<string, DraftedPod>;
-  readonly budgets: Map<string, BudgetDraft>;
-  readonly workloads: Workloads;
-}
+/** The kinds whose manifests make pods, by their names in lower case. */
+export const CHANGED_KINDS: ReadonlyMap<string, string> = new Map([
+  ...WORKLOAD_KINDS,
+  ["daemonset", "DaemonSet"],
+]);
 
 /** The manifest of a budget or a workload, with its kind in lower case. */
 export type Change = readonly [kind: string, manifest: Field];
@@ -39,7 +35,7 @@ export function replicasIn({ pods, workloads }: Drafts): Map<string, DraftedPod[
   return replicas;
 }
 
-/** Applies manifests to a cluster, as `kubectl apply` and the controllers would. Pods that exist keep their specs. */
+/** Applies manifests to a cluster, as `kubectl apply` and the controllers would. */
 export class Changes {
   /** What has changed, in clauses. */
   readonly remarks: string[] = [];
@@ -70,13 +66,13 @@ export class Changes {
     const named = [...new Set(specs.map(({ namespace }) => namespace))].filter((namespace) =>
       open.some(([kind, manifest]) => {
         const name = `${namespace}/${nameOf(manifest)}`;
-        const title = WORKLOAD_KINDS.get(kind);
+        const title = CHANGED_KINDS.get(kind);
         return title === undefined ? budgets.has(name) : this.#replicas.has(`${title} ${name}`);
       }),
     );
     if (named.length > 0) return named;
     const selectors = open.flatMap(([kind, manifest]) =>
-      WORKLOAD_KINDS.has(kind) ? [] : [readBudget(manifest).budget.selector],
+      CHANGED_KINDS.has(kind) ? [] : [readBudget(manifest).budget.selector],
     );
     const selected = specs.filter(({ labels }) => selectors.some((each) => selects(each, labels)));
     return [...new Set(selected.map(({ namespace }) => namespace))];
@@ -85,26 +81,57 @@ export class Changes {
   #apply(kind: string, manifest: Field): void {
     const own = namespaceOf(manifest);
     const [namespace = "default", other] = own === "" ? this.#namespaces : [own];
-    const title = WORKLOAD_KINDS.get(kind);
+    const title = CHANGED_KINDS.get(kind);
     if (other !== undefined) {
       this.doubts.push(
         `${title ?? "budget"} ${nameOf(manifest)} may belong to the namespace ${namespace} or ${other} (pass --namespace)`,
       );
     } else if (title === undefined) this.#applyBudget(namespace, manifest);
+    else if (title === "DaemonSet") this.#applyDaemonSet(namespace, manifest);
     else this.#applyWorkload(title, namespace, manifest);
+  }
+
+  #applyDaemonSet(namespace: string, manifest: Field): void {
+    const name = `${namespace}/${nameOf(manifest)}`;
+    if (readTemplate(manifest, null) === null) return;
+    const { added, removed } = applyDaemonSet(this.#drafts, name, namespace, manifest);
+    if (added > 0) this.remarks.push(`DaemonSet ${name} gets ${counted(added, "new pod")}`);
+    if (removed > 0) this.remarks.push(`DaemonSet ${name} leaves ${counted(removed, "node")}`);
+  }
+
+  /** Marks the pods that differ from the template of a manifest. @param templates - of their controllers, before the manifest */
+  #update(
+    title: string,
+    manifest: Field,
+    templates: ReadonlyMap<DraftedPod, Template | null>,
+  ): void {
+    const { pods, workloads } = this.#drafts;
+    const updated: SpecDraft[] = [];
+    for (const [pod, old] of templates) {
+      const written = readTemplate(manifest, old);
+      if (written === null || written === old || !pods.has(keyOf(pod))) continue;
+      const edited: Template = { ...written, isEdited: true };
+      if (pod.owner === null || !differsFor(pod, old, edited)) continue;
+      workloads.edit(pod.owner, edited);
+      pods.set(keyOf(pod), { ...pod, isUpdated: true });
+      updated.push(pod.spec);
+    }
+    if (updated.length === 0) return;
+    this.#forgetStatus(updated);
+    this.remarks.push(`${title} replaces ${counted(updated.length, "pod")} with its new template`);
   }
 
   #applyBudget(namespace: string, manifest: Field): void {
     const name = `${namespace}/${nameOf(manifest)}`;
     const { budget } = readBudget(manifest);
-    const old = this.#drafts.budgets.get(name)?.budget;
+    const { budget: old, owner = null } = this.#drafts.budgets.get(name) ?? {};
     const isSame = (key: keyof typeof budget): boolean =>
       JSON.stringify(old?.[key]) === JSON.stringify(budget[key]);
     // An unchanged budget keeps its status, which may know of pods that the input lacks.
     if (isSame("selector") && isSame("limit") && isSame("alwaysEvictsUnready")) return;
     const expectedPods = isSame("selector") ? (old?.expectedPods ?? null) : null;
     const changed = { ...budget, name, namespace, expectedPods };
-    this.#drafts.budgets.set(name, { budget: changed, allowed: null });
+    this.#drafts.budgets.set(name, { budget: changed, allowed: null, owner });
     this.remarks.push(`budget ${name} is ${old === undefined ? "added" : "replaced"}`);
   }
 
@@ -121,10 +148,15 @@ export class Changes {
       field.refuse(`0 to ${REPLICAS_MAX} replicas`, "Correct the number.");
       return;
     }
+    const templates = new Map(
+      own.map((pod) => [pod, pod.owner && workloads.templateOf(pod.owner)]),
+    );
     workloads.set(title, manifest, replicas);
-    if (replicas === (before ?? 0)) return;
+    const isScaled = replicas !== (before ?? 0);
     const ranked = kind === "StatefulSet" ? own.toSorted(byOrdinal) : spreadFirst(own);
-    for (const pod of ranked.splice(replicas)) pods.delete(keyOf(pod));
+    for (const pod of isScaled ? ranked.splice(replicas) : []) pods.delete(keyOf(pod));
+    if (rollsPods(kind, manifest)) this.#update(title, manifest, templates);
+    if (!isScaled) return;
     const next = nextPod(kind, name, namespace, manifest, own[0]);
     for (let i = 0; ranked.length < replicas; i++) {
       const pod = { ...next, name: `${name}-${kind === "StatefulSet" ? i : `new-${i + 1}`}` };
@@ -144,18 +176,14 @@ export class Changes {
   /** The status of their budgets has counted other pods. */
   #forgetStatus(specs: readonly SpecDraft[]): void {
     const { budgets } = this.#drafts;
-    for (const [name, { budget }] of budgets) {
+    for (const [name, { budget, owner = null }] of budgets) {
       const covers = ({ labels, namespace }: SpecDraft): boolean =>
         namespace === budget.namespace && selects(budget.selector, labels);
       if (!specs.some(covers)) continue;
-      budgets.set(name, { budget: { ...budget, expectedPods: null }, allowed: null });
+      budgets.set(name, { budget: { ...budget, expectedPods: null }, allowed: null, owner });
     }
   }
 }
-
-/** The key of a pod in `Drafts`. A pod written by hand may have no namespace in its name. */
-export const keyOf = ({ name, spec }: DraftedPod): string =>
-  name.includes("/") ? name : `${spec.namespace}/${name}`;
 
 const byOrdinal = ({ name: a }: DraftedPod, { name: b }: DraftedPod): number =>
   a.length - b.length || (a < b ? -1 : 1);
@@ -182,22 +210,7 @@ function nextPod(
   const needsVolume = manifest.get("spec", "volumeClaimTemplates").items().length > 0;
   // The pods of a Deployment belong to a ReplicaSet, whose name ends with this label.
   const hash = kind === "Deployment" ? { "pod-template-hash": "new" } : null;
-  return {
-    name,
-    spec: {
-      ...spec,
-      labels: { ...spec.labels, ...hash },
-      doubts: needsVolume ? [...spec.doubts, "it needs a new volume"] : spec.doubts,
-    },
-    node: "",
-    owner: hash === null ? { kind, name } : { kind: "ReplicaSet", name: `${name}-new` },
-    phase: "Pending",
-    isReady: false,
-    isFailing: false,
-    isTerminating: false,
-    isUnschedulable: false,
-    pendingSince: null,
-    deadline: "",
-    held: null,
-  };
+  const doubts = needsVolume ? [...spec.doubts, "it needs a new volume"] : spec.doubts;
+  const owner = hash === null ? { kind, name } : { kind: "ReplicaSet", name: `${name}-new` };
+  return waitingPod(name, { ...spec, labels: { ...spec.labels, ...hash }, doubts }, owner);
 }

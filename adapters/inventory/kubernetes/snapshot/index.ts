@@ -6,7 +6,7 @@
  *     const snapshot = reader.finish();
  */
 
-export type { Change } from "./changes.js";
+export { CHANGED_KINDS, type Change } from "./changes.js";
 export { UnreadFields } from "./fields.js";
 export { NODE_DRAIN_POLICY } from "./operators/longhorn.js";
 export { compares, readToleration } from "./pod-spec.js";
@@ -14,4 +14,3 @@ export { AUTOSCALER_STATUS } from "./pools.js";
 export { SnapshotReader } from "./reader.js";
 export { submissionOf } from "./submission.js";
 export { readSelector } from "./values.js";
-export { WORKLOAD_KINDS } from "./workloads.js";

@@ -19,16 +19,12 @@ import { readAmounts } from "../amounts.js";
 import { Admission, type Candidate } from "./admission/admission.js";
 import { CreationWebhooks } from "./admission/webhooks.js";
 import { type BudgetDraft, checkedBudgets, keptBy, readBudget, staleHolds } from "./budgets.js";
-import {
-  type Change,
-  Changes,
-  type DraftedPod,
-  type Drafts,
-  keyOf,
-  replicasIn,
-} from "./changes.js";
+import { type Change, Changes, replicasIn } from "./changes.js";
+import { asDaemon } from "./daemon-sets.js";
+import { type DraftedPod, type Drafts, keyOf } from "./drafts.js";
 import { EvictionWebhooks, overdueHold } from "./holds.js";
 import { Metrics } from "./metrics.js";
+import { afterUpdates } from "./new-template.js";
 import { Ceph } from "./operators/ceph.js";
 import { steeredBudgets } from "./operators/labels.js";
 import { OperatedPods } from "./operators/pods.js";
@@ -68,6 +64,7 @@ export class SnapshotReader {
   readonly #namespaces = new Map<string, Labels>();
   readonly #workloads = new Workloads();
   readonly #drafts: Drafts = {
+    nodes: this.#nodes,
     pods: this.#pods,
     budgets: this.#budgets,
     workloads: this.#workloads,
@@ -176,8 +173,15 @@ export class SnapshotReader {
     return { idle, unlisted };
   }
 
-  /** Pods on nodes that aren't listed are left out. `cluster` has the budgets before their status is considered. */
-  finish(): { readonly snapshot: Snapshot; readonly cluster: Cluster } {
+  /**
+   * Pods on nodes that aren't listed are left out. `cluster` has the budgets before their status is considered, and `homeless` the
+   * pods that a changed template leaves without a place.
+   */
+  finish(): {
+    readonly snapshot: Snapshot;
+    readonly cluster: Cluster;
+    readonly homeless: readonly string[];
+  } {
     const numbers = new Map(this.#nodes.map(({ name }, i) => [name, i]));
     const nodes = this.#nodes.map((node) => ({
       ...node,
@@ -242,7 +246,7 @@ export class SnapshotReader {
     const pools = this.#pools.finish(nodes, drafts);
     const replication = this.#volumes.replication(claims);
     const rebuilds = [...(replication.rebuilds ?? []), ...this.#ceph.finish(this.#nowMs)];
-    const snapshot: Snapshot = {
+    const read: Snapshot = {
       ...(pools.length > 0 && { pools }),
       ...replication,
       ...(rebuilds.length > 0 && { rebuilds }),
@@ -253,16 +257,19 @@ export class SnapshotReader {
       budgets: budgets.map(({ budget }) => budget),
       namespaces: [...this.#namespaces].map(([name, labels]) => ({ name, labels })),
     };
+    const updated = new Set(drafts.filter(({ isUpdated }) => isUpdated).map(({ name }) => name));
+    const { snapshot, homeless } =
+      updated.size === 0 ? { snapshot: read, homeless: [] } : afterUpdates(read, updated);
     const cluster = new Cluster(snapshot);
     const doubted = this.#refused.size;
     for (const draft of drafts) {
       const { isTerminating, isUnschedulable, spec } = draft;
-      if (!isUnschedulable || isTerminating || this.#refused.has(spec)) continue;
+      if (!isUnschedulable || isTerminating || draft.isUpdated || this.#refused.has(spec)) continue;
       if (nodesFor(cluster, specs.get(draft) as PodSpec).length > 0) this.#refused.add(spec);
     }
     if (this.#refused.size > doubted) return this.finish();
     const checked = { ...snapshot, budgets: checkedBudgets(cluster, budgets) };
-    return { snapshot: { ...checked, ...this.#podlessIn(snapshot) }, cluster };
+    return { snapshot: { ...checked, ...this.#podlessIn(snapshot) }, cluster, homeless };
   }
 
   /** A node that lists a dynamic resource serves it with a device plugin, so there the pod takes it. */
@@ -320,7 +327,9 @@ export class SnapshotReader {
       claims,
       present,
     );
-    const spec = this.#resolve(nextSpec(review, written));
+    const isDaemonSet = manifest.get("kind").text() === "DaemonSet";
+    const admitted = nextSpec(review, written);
+    const spec = this.#resolve(isDaemonSet ? asDaemon(admitted) : admitted);
     const doubts = new Set(spec.doubts);
     if (claims.length > 0) doubts.add("it needs a new volume");
     const replicas = readInteger(manifest.get("spec", "replicas")) ?? 0;
@@ -331,6 +340,7 @@ export class SnapshotReader {
         doubts: [...doubts],
       },
       ...(replicas > 0 && { replicas }),
+      ...(isDaemonSet && { isDaemonSet }),
       ...(allowance && { admitted: allowance }),
     };
   }

@@ -15,6 +15,8 @@ export interface Template extends PodJson {
   readonly earlierRevision: string;
   /** Pods with lower ordinals are made from the earlier revision. */
   readonly partition: number;
+  /** A later file has changed it, so no pod comes from it, whatever its labels say. */
+  readonly isEdited?: true;
 }
 
 /** The next pod of a controller. */
@@ -84,10 +86,11 @@ export function replacementOf(name: string, pod: PodJson, template: Template | n
     return goesBack ? { ...copy, doubts: [doubt] } : copy;
   }
   const own = mapOf(metadata.labels);
-  const isCurrent =
+  const hasItsLabel =
     revision === ""
       ? labels[HASH] !== undefined && (own[HASH] ?? labels[HASH]) === labels[HASH]
       : labels[REVISION] === revision;
+  const isCurrent = hasItsLabel && !template.isEdited;
   const isClaim = (volume: Json): boolean => claims.includes(textOf(volume.name));
   const claimed = listOf(pod.spec.volumes).filter(isClaim);
   const submitted: PodJson = {

@@ -34,6 +34,8 @@ interface Workload {
 /** The objects that have replicas, by titles such as "Deployment shop/web". */
 export class Workloads {
   readonly #all = new Map<string, Workload>();
+  /** By the title of a controller, the template that a later file has given its pods. */
+  readonly #edited = new Map<string, Template>();
 
   /** @param kind - in lower case */
   add(kind: string, object: Field): void {
@@ -59,7 +61,12 @@ export class Workloads {
   }
 
   templateOf({ kind, name }: Controller): Template | null {
-    return this.#all.get(`${kind} ${name}`)?.template ?? null;
+    const title = `${kind} ${name}`;
+    return this.#edited.get(title) ?? this.#all.get(title)?.template ?? null;
+  }
+
+  edit({ kind, name }: Controller, template: Template): void {
+    this.#edited.set(`${kind} ${name}`, template);
   }
 
   replicasOf(title: string): number | undefined {

@@ -1,6 +1,6 @@
 import type { CephRecovery } from "../../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../../field.js";
-import type { DraftedPod } from "../changes.js";
+import type { DraftedPod } from "../drafts.js";
 import { conditionOf, namespaceIn } from "../values.js";
 
 const OSD = "rook-ceph-osd";

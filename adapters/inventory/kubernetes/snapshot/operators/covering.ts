@@ -1,5 +1,5 @@
 import type { BudgetDraft } from "../budgets.js";
-import type { DraftedPod } from "../changes.js";
+import type { DraftedPod } from "../drafts.js";
 
 /** A budget with the pods that it covers. */
 export interface Covering extends BudgetDraft {

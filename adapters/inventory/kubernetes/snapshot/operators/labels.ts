@@ -1,7 +1,7 @@
 import { selects } from "../../../../../core/models/kubernetes/index.js";
 import { groupBy } from "../../../../../core/view/index.js";
 import type { BudgetDraft } from "../budgets.js";
-import type { DraftedPod } from "../changes.js";
+import type { DraftedPod } from "../drafts.js";
 import { mapOf } from "../replacement.js";
 import type { Workloads } from "../workloads.js";
 

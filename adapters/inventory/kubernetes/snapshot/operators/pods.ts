@@ -1,5 +1,5 @@
 import type { Field } from "../../../field.js";
-import type { DraftedPod } from "../changes.js";
+import type { DraftedPod } from "../drafts.js";
 import type { SpecDraft } from "../pod-spec.js";
 import { conditionOf, nameOf, namespaceIn } from "../values.js";
 

@@ -1,7 +1,7 @@
 import { type Budget, selects } from "../../../../../core/models/kubernetes/index.js";
 import { groupBy } from "../../../../../core/view/index.js";
 import type { BudgetDraft } from "../budgets.js";
-import type { DraftedPod } from "../changes.js";
+import type { DraftedPod } from "../drafts.js";
 import type { Controller } from "../values.js";
 import { cloudNativePg } from "./cloudnative-pg.js";
 import { type Covering, retired } from "./covering.js";

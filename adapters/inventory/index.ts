@@ -35,7 +35,7 @@ export {
   listResource,
   namespaceOf,
 } from "./kubectl.js";
-export { submissionOf } from "./kubernetes/index.js";
+export { NO_CONFIG_MAPS, submissionOf } from "./kubernetes/index.js";
 export type { InventoryFile } from "./read.js";
 export {
   type InventoryOptions,

@@ -90,16 +90,32 @@ const METRICS: Listing = {
   followers: [{ resource: "nodes.metrics.k8s.io", kind: "nodemetrics", about: "placement" }],
 };
 
+/** They show whether a pod would start again. Secrets are never listed. */
+const OF_STARTS: readonly Listing[] = [
+  "configmaps",
+  "serviceaccounts",
+  "horizontalpodautoscalers.autoscaling",
+].map((resource) => ({ resource, about: "placement", isOptional: true }));
+
 /** The command that saves all that drains depend on. */
 export const COLLECT_COMMAND =
-  "kubectl get no,po,pdb,pv,pvc,ns,svc,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
+  "kubectl get no,po,pdb,pv,pvc,ns,svc,rs,rc,deploy,sts,pc,quota,limits,cm,sa,hpa,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
 
 /** The list of each kind that the cluster has, or a doubt in its place. The parts of a list are its pages. */
 export type Listings = readonly (InventoryFile | Doubt)[];
 
-/** Lists each kind that plans need. @throws KubectlFailure if there is no plan without a kind that fails */
-export const listCluster = (kubectl: Kubectl): Promise<Listings> =>
-  listAll(kubectl, [...LISTINGS, ...CONTROLLERS, METRICS], doubtOf);
+/**
+ * Lists each kind that plans need.
+ *
+ * @param isForGate - a gate asks every few seconds, and ConfigMaps are too large for that
+ * @throws KubectlFailure if there is no plan without a kind that fails
+ */
+export const listCluster = (kubectl: Kubectl, isForGate = false): Promise<Listings> =>
+  listAll(
+    kubectl,
+    [...LISTINGS, ...CONTROLLERS, METRICS, ...(isForGate ? [] : OF_STARTS)],
+    doubtOf,
+  );
 
 /** Without these, a rehearsal would run other pods than the cluster has, or in other places. */
 const NEEDED = /^(?:pod|deployments|statefulsets|daemonsets|services$|persistentvolume)/;

@@ -13,6 +13,7 @@ import {
 import { counted, namesText, plural } from "../../core/view/index.js";
 import { lostVolumesText } from "../../viz/plan/index.js";
 import { CLAIMS, property } from "./property.js";
+import { STARTS_HELP } from "./starts.js";
 
 export const CAPACITY_PROPERTIES_HELP = `
 Properties, besides the limits. A limit replaces the property of its name:
@@ -21,6 +22,7 @@ Properties, besides the limits. A limit replaces the property of its name:
   update        with --down
   quorum        with --lose or --down, if the inventory names members
   pending       in Kubernetes, no pod lacks a place today
+${STARTS_HELP}
   volumes       no volume loses its last replica
   fit           with --fit: the replicas of a manifest have room, and nothing puts the count in doubt`;
 

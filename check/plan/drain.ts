@@ -4,6 +4,7 @@ import type { LimitResult } from "../../core/operate/plan/index.js";
 import { counted, namesText, plural } from "../../core/view/index.js";
 import { drainAnswer, type InputRemarks, limitText } from "../../viz/plan/index.js";
 import { CLAIMS, property } from "./property.js";
+import { STARTS_HELP } from "./starts.js";
 
 export const DRAIN_PROPERTIES_HELP = `
 Properties:
@@ -11,6 +12,7 @@ Properties:
   spare         the cluster can spare the nodes now
   unplaced      no replacement lacks room, or is refused
   stays-down    no workload is down until its node returns, and no pod is lost
+${STARTS_HELP}
   storage       for a gate: no attached volume loses its last healthy replica
   outages       the limit of --require`;
 

@@ -2,3 +2,4 @@
 export { CAPACITY_PROPERTIES_HELP, capacityProperties } from "./capacity.js";
 export { DRAIN_PROPERTIES_HELP, drainProperties } from "./drain.js";
 export { ROLLOUT_PROPERTIES_HELP, rolloutProperties } from "./rollout.js";
+export { startProperties } from "./starts.js";

@@ -12,6 +12,7 @@ import {
   shortfallClause,
 } from "../../viz/plan/index.js";
 import { CLAIMS, property } from "./property.js";
+import { STARTS_HELP } from "./starts.js";
 
 export const ROLLOUT_PROPERTIES_HELP = `
 Properties, besides the limits:
@@ -20,7 +21,8 @@ Properties, besides the limits:
   quorum        etcd keeps its quorum in every run, if the inventory names members
   in-service    no group of hosts, and no workload with several replicas, is down as a whole
   unplaced      each evicted pod has a place once the hosts are back
-  stays-down    no workload stays down once the hosts are back`;
+  stays-down    no workload stays down once the hosts are back
+${STARTS_HELP}`;
 
 /**
  * Judges a rollout by the default properties, and by the limits of `--require`.

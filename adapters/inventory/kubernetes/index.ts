@@ -8,7 +8,7 @@
 
 export { lockOf, rolesIn } from "./access.js";
 export { describeNodes } from "./hosts.js";
-export { isKubernetes, KubernetesReader, LIVE_LISTING } from "./kubernetes.js";
+export { isKubernetes, KubernetesReader, LIVE_LISTING, NO_CONFIG_MAPS } from "./kubernetes.js";
 export { withTablePods } from "./pods.js";
 export { withScenarioCluster } from "./scenario.js";
 export {

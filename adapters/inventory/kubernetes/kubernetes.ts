@@ -1,4 +1,9 @@
-import type { Doubt, Inventory, Manifest } from "../../../core/operate/capacity/index.js";
+import type {
+  Doubt,
+  Inventory,
+  Manifest,
+  StartRisk,
+} from "../../../core/operate/capacity/index.js";
 import { namesText } from "../../../core/view/index.js";
 import { type Field, isObject } from "../field.js";
 import { LeftOut } from "../left-out.js";
@@ -11,6 +16,7 @@ import { type DescribedNode, describeNodes, PAUSE_ANNOTATIONS } from "./hosts.js
 import { fullName, namespaceOf } from "./names.js";
 import { podRows } from "./pods.js";
 import { CHANGED_KINDS, type Change, SnapshotReader, UnreadFields } from "./snapshot/index.js";
+import { StartRisks } from "./starts/index.js";
 
 /** Whether a document is an object of Kubernetes, or a list of them. */
 export function isKubernetes({ value }: Field): boolean {
@@ -46,6 +52,13 @@ const isManifest = (object: Field): boolean =>
 /** How the name of a list begins if it comes from a cluster, and not from a file. */
 export const LIVE_LISTING = "kubectl get ";
 
+/** Its kind is no real one, because a list of the ConfigMaps of another namespace must not end it. */
+export const NO_CONFIG_MAPS: Doubt = {
+  about: "placement",
+  reason: "the input doesn't list the ConfigMaps that pods need to start",
+  kind: "configmaps of pods",
+};
+
 /** So many pods or workloads that are left out are named. */
 const NAMES_SHOWN = 5;
 
@@ -62,6 +75,8 @@ export class KubernetesReader {
   #namespace = "default";
   readonly #nodeNumbers = new Map<string, number>();
   readonly #coverage = new Coverage();
+  readonly #starts = new StartRisks();
+  #startRisks: readonly StartRisk[] = [];
   readonly #unread = new UnreadFields();
   readonly #changes = new Map<string, Change>();
   /** Changes that were saved from a cluster, with their files. Beside running pods, such an object is part of a newer dump. */
@@ -124,13 +139,14 @@ export class KubernetesReader {
     this.#addObject(kind, document, file, isAlone);
   }
 
-  /** What the objects lack, given what their sources are known to lack. Call it after `finish`. */
-  gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
+  /** What the objects lack, given what their sources are known to lack, and what their pods lack. Call it after `finish`. */
+  gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked" | "startRisks"> {
     const unread = this.#unread.doubts().map((reason): Doubt => ({ about: "placement", reason }));
-    return this.#coverage.gaps(
-      [...known, ...this.#doubts, ...unread],
-      this.#snapshot.missingForWebhooks(),
-    );
+    const all = [...known, ...this.#doubts, ...unread];
+    return {
+      ...this.#coverage.gaps(all, this.#snapshot.missingForWebhooks()),
+      ...(this.#startRisks.length > 0 && { startRisks: this.#startRisks }),
+    };
   }
 
   /** @param isAlone - whether it is in neither a list nor a dump */
@@ -148,6 +164,8 @@ export class KubernetesReader {
         if (!isManifest(object)) this.#saved.set(key, file);
         this.#changes.set(key, [kind, object]);
         this.#unread.addTemplate(object);
+        // A saved object that is unchanged must not hide what its pods show.
+        if (isManifest(object) || !isTwin) this.#starts.addChange(kind, object);
         if (kind === "daemonset") this.#snapshot.add(kind, object, true);
         this.#other(kind, object);
         return;
@@ -176,7 +194,11 @@ export class KubernetesReader {
       file.refuse(START, "E_FILE_TOO_LARGE", "more pods", `at most ${PODS_MAX}`, advice);
       return;
     }
-    const uses = [this.#snapshot.add(kind, object, isAlone), this.#other(kind, object)];
+    const uses = [
+      this.#snapshot.add(kind, object, isAlone),
+      this.#starts.add(kind, object, file, isAlone),
+      this.#other(kind, object),
+    ];
     if (!isTwin && !uses.includes(true)) this.#leftOut.add(`objects of the kind ${quoted(kind)}`);
   }
 
@@ -237,6 +259,9 @@ export class KubernetesReader {
       const reason = `the change leaves no place for ${namesText(homeless)}; see orrery plan capacity`;
       this.#doubts.push({ about: "evictions", reason });
     }
+    const { lacksConfigMaps, risks } = this.#starts.finish(cluster);
+    this.#startRisks = risks;
+    if (lacksConfigMaps) this.#doubts.push(NO_CONFIG_MAPS);
     const gpu = gpuOf(kubernetes.nodes);
     const { budgets, labelKeys, pods } = podRows(kubernetes, cluster, gpu);
     const nodes = kubernetes.nodes.map((node, i): DescribedNode => {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { badValue } from "../../../adapters/files/input/index.js";
 import { readQuantity } from "../../../adapters/inventory/index.js";
-import { capacityProperties } from "../../../check/plan/index.js";
+import { capacityProperties, startProperties } from "../../../check/plan/index.js";
 import {
   type Diagnostic,
   type JudgedProperty,
@@ -100,7 +100,12 @@ export function answerOf(
   origin: Origin,
   body: (properties: readonly JudgedProperty[]) => string,
 ): Answer {
-  const judgement = judgeProperties(capacityProperties(forecast, inventory), flags.accept);
+  const { losses, resize, rolling } = forecast;
+  const emptied = losses.length > 0 || rolling !== null ? undefined : (resize?.removed ?? []);
+  const judgement = judgeProperties(
+    [...capacityProperties(forecast, inventory), ...startProperties(inventory, ["move"], emptied)],
+    flags.accept,
+  );
   if (flags.html !== undefined) {
     saveOutput({
       path: flags.html,

@@ -11,7 +11,11 @@ import {
   withReplacements,
   withVerdicts,
 } from "../../../adapters/twin/dry-run/index.js";
-import { DRAIN_PROPERTIES_HELP, drainProperties } from "../../../check/plan/index.js";
+import {
+  DRAIN_PROPERTIES_HELP,
+  drainProperties,
+  startProperties,
+} from "../../../check/plan/index.js";
 import type { Judgement, Micros } from "../../../core/kernel/index.js";
 import { globMatches, judgeProperties } from "../../../core/kernel/index.js";
 import {
@@ -218,6 +222,9 @@ export async function judgeDrains(
     ...(kubectl !== null && { verification: verificationOf(runs) }),
   };
   const properties = drainProperties(forecast, input, flags);
+  const drained = forecast.drains.flatMap((drain) => drain.nodes);
+  if (!gate && !flags.predictsKubectl)
+    properties.push(...startProperties(inventory, ["move"], drained));
   const judgement = judgeProperties(
     gate ? withStorage(properties, snapshot, forecast) : properties,
     flags.accept,

@@ -90,7 +90,7 @@ async function runGate(flags: GateFlags): Promise<void> {
 
 async function ask(kubectl: Kubectl, flags: DrainFlags): Promise<GateAnswer> {
   try {
-    const inventory = openInventory([], { ...flags, listings: await listCluster(kubectl) });
+    const inventory = openInventory([], { ...flags, listings: await listCluster(kubectl, true) });
     const { judgement, text } = await judgeDrains(inventory, flags, null);
     return { isOpen: judgement.verdict === "passed", text: text() };
   } catch (error) {

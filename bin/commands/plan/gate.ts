@@ -1,5 +1,5 @@
 /** `plan drain --gate` answers for the controller that drains the cluster, and not for a person with kubectl. */
-import type { WholeInventory } from "../../../adapters/inventory/index.js";
+import { NO_CONFIG_MAPS, type WholeInventory } from "../../../adapters/inventory/index.js";
 import type { JudgedProperty } from "../../../core/kernel/index.js";
 import { CONTROLLERS, type Procedure } from "../../../core/models/drain-controller/index.js";
 import {
@@ -68,6 +68,8 @@ export function gateOf({ controllers = [], upgrades }: WholeInventory, typed: Dr
  * optional kind that only limits the places of pods, such as quotas.
  */
 export function shutsGate({ about, isOptional, kind = "" }: Doubt, flags: DrainFlags): boolean {
+  // A gate doesn't judge whether pods start again.
+  if (kind === NO_CONFIG_MAPS.kind) return false;
   if (flags.require) return true;
   return !kind.endsWith("metrics") && !(isOptional && about === "placement");
 }

@@ -1,9 +1,14 @@
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { SEED_MAX } from "../../../adapters/files/input/index.js";
-import { ROLLOUT_PROPERTIES_HELP, rolloutProperties } from "../../../check/plan/index.js";
+import {
+  ROLLOUT_PROPERTIES_HELP,
+  rolloutProperties,
+  startProperties,
+} from "../../../check/plan/index.js";
 import { type JudgedProperty, judgeProperties } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
+import type { Disruption } from "../../../core/operate/capacity/index.js";
 import type { Limit, RolloutForecast } from "../../../core/operate/plan/index.js";
 import { judgementText } from "../../../core/view/index.js";
 import {
@@ -246,7 +251,11 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
       ),
     );
     forecasts.push(answer);
-    for (const judged of rolloutProperties(answer, planned.doubts ?? [])) {
+    const disruptions = answer.done < answer.hosts ? disruptionsOf(planned.plan) : [];
+    for (const judged of [
+      ...rolloutProperties(answer, planned.doubts ?? []),
+      ...startProperties(inventory, disruptions),
+    ]) {
       const needsName = plans.length > 1 && judged.state !== "held";
       properties.push(needsName ? { ...judged, detail: `with ${name}, ${judged.detail}` } : judged);
     }
@@ -274,6 +283,22 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   if (flags.json === true) printData(json, flags);
   else console.log(`${judgementText(judgement)}\n${forecasts.map(rolloutText).join("\n\n")}`);
   conclude(judgement.verdict);
+}
+
+/** What a rollout does to the pods of its hosts. */
+function disruptionsOf({ drains }: RolloutPlan): Disruption[] {
+  if (drains === undefined) return ["reboot"];
+  const { replaces, restarts, settings } = drains;
+  const options = settings.pools.flatMap(
+    ({ procedure }) => ({ ...settings, ...procedure }).drain ?? [],
+  );
+  const happens: Record<Disruption, boolean> = {
+    move: replaces || options.length > 0,
+    reboot: restarts === undefined,
+    "new-node": replaces,
+    later: options.some(({ disableEviction }) => !disableEviction),
+  };
+  return (Object.keys(happens) as Disruption[]).filter((each) => happens[each]);
 }
 
 /** Hosts without a lock obey no `max_reboots`. That key implies the lock in a policy's file, and so it does in a search. */

@@ -32,7 +32,7 @@ export {
 export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failure.js";
 export { Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
-export { belongsToNode, interruptedBy, isOrphan, lacksRoom } from "./harms.js";
+export { belongsToNode, interruptedBy, isOrphan, lacksRoom, workloadOf } from "./harms.js";
 export { hasEtcdLabel, membersAmong, membersDown } from "./members.js";
 export { type MovedWorkload, shortWorkloads } from "./moved-workloads.js";
 export { newNodeFit } from "./new-node.js";

@@ -29,6 +29,7 @@ export type { FoundNodes, Price, PriceList } from "./found.js";
 export { hostsMatching, poolName } from "./groups.js";
 export type {
   Amounts,
+  Disruption,
   DisruptionBudget,
   Doubt,
   Inventory,
@@ -37,6 +38,7 @@ export type {
   PlacementRules,
   Pod,
   Resource,
+  StartRisk,
 } from "./inventory.js";
 export { doubtAboutFit, judgeLimit, judgeRoom } from "./limits.js";
 export { lossesOf } from "./losses.js";

@@ -17,6 +17,25 @@ export interface Inventory {
   readonly changes?: readonly string[];
   /** What Kubernetes decides by, if the input has its objects. Its nodes are the hosts, in their order. */
   readonly kubernetes?: Snapshot;
+  /** Absent if the input shows none. */
+  readonly startRisks?: readonly StartRisk[];
+}
+
+/**
+ * What happens to a pod: it moves to another node, its node reboots, or a new node takes the place of that.
+ * With `later`, it is evicted at a time that nobody chooses.
+ */
+export type Disruption = "move" | "reboot" | "new-node" | "later";
+
+/** A workload that runs now, and may not after a disruption. */
+export interface StartRisk {
+  readonly workload: string;
+  /** The names of the nodes with its ready pods. */
+  readonly nodes: readonly string[];
+  /** A clause such as "its ConfigMap shop/web doesn't exist". */
+  readonly reason: string;
+  readonly isSure: boolean;
+  readonly causes: readonly Disruption[];
 }
 
 /** A pod that doesn't exist yet, from the manifest of a pod or a workload. */

@@ -14,6 +14,7 @@ export { readQuantity } from "../../core/models/kubernetes/index.js";
 export type { HostList, ListedHost } from "./access.js";
 export { AnsibleProject } from "./ansible/index.js";
 export {
+  budgetObjections,
   controllersAmong,
   type Demands,
   demandsOf,
@@ -21,6 +22,7 @@ export {
   isController,
   platformUpgradeOf,
   settingsIn,
+  skewObjections,
 } from "./controllers/index.js";
 export { UNLISTED_BUDGETS } from "./dumps.js";
 export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";

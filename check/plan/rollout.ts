@@ -16,6 +16,7 @@ import { STARTS_HELP } from "./starts.js";
 
 export const ROLLOUT_PROPERTIES_HELP = `
 Properties, besides the limits:
+  may-begin     Kubernetes' rules of version skew, and the checks of the platform, allow the upgrade
   ends          no drain hangs in any run
   all-hosts     every host gets the release
   quorum        etcd keeps its quorum in every run, if the inventory names members

@@ -219,10 +219,11 @@ export class ControlledReboots implements RebootStrategy {
   whyNot(host: number): string | null {
     const { failures, isHalted, maintenance } = this.#run;
     const { config, nodes, pools } = maintenance.state.controller;
-    const { isPaused, pool: id = null, stall } = config.nodes[host] ?? {};
+    const { isPaused, name, pool: id = null, stall } = config.nodes[host] ?? {};
     const [node, pool] = [nodes[host], config.pools[id ?? -1]];
     if (node === undefined || pool === undefined) return "no pool of the controller selects them";
-    if (isPaused) return "their reboots are paused";
+    const skipped = config.settings.pools[id ?? -1]?.skipped?.find((each) => each.node === name);
+    if (isPaused) return skipped?.reason ?? "their reboots are paused";
     if (failures.get(host)?.next === "skip") return "the controller skips them";
     if (failures.get(host)?.next === "fail" && this.#drains.isByPlatform)
       return "the platform gives the drain up at its time limit";

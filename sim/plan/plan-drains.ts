@@ -76,7 +76,11 @@ export function withPlatformPools(
   const hasOthers = nodes.some(
     (node) => !selectsNode([managed.map(({ selector }) => selector)], node),
   );
-  const others = { ...rest, name: "others", after: pools.map(({ name }) => name) };
+  const others = {
+    ...rest,
+    name: "others",
+    after: pools.filter(({ skipped }) => !skipped).map(({ name }) => name),
+  };
   return {
     ...settings,
     pools: [...settings.pools.slice(0, -1), ...pools, ...(hasOthers ? [others] : [])],

@@ -8,4 +8,5 @@
 export { type Demands, demandsOf } from "./demands.js";
 export { type FoundController, settingsIn, type UpgradeNotes } from "./found.js";
 export { platformUpgradeOf } from "./platforms.js";
+export { budgetObjections, skewObjections } from "./prechecks.js";
 export { ControllerReader, controllersAmong, isController } from "./reader.js";

@@ -8,6 +8,7 @@ import {
 import type { NodePool, PoolUpgrade, Snapshot } from "../../../core/models/kubernetes/index.js";
 import { parseGoDuration, UTC_TABLE } from "../../../core/models/update/index.js";
 import { type CronWindow, parseCron, windowOfCrons } from "./cron.js";
+import { atRest, blockedNodes, workloadsTolerating } from "./platform-pods.js";
 
 const MACROS: ReadonlyMap<string, string> = new Map([
   ["@hourly", "0 * * * *"],
@@ -23,16 +24,33 @@ type During = readonly [from: Micros, to: Micros];
 export interface PlatformUpgrade {
   readonly pools: readonly Pool[];
   readonly doubts: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /** The pools of managed nodes. One follows the other, but Karpenter's go side by side. @param during - the UTC times of the plan */
-export function platformUpgradeOf({ pools = [] }: Snapshot, during: During): PlatformUpgrade {
+export function platformUpgradeOf(snapshot: Snapshot, during: During): PlatformUpgrade {
+  const pools = snapshot.pools?.filter(({ upgrade }) => upgrade !== undefined) ?? [];
+  if (pools.length === 0) return { pools: [], doubts: [], warnings: [] };
+  const cluster = atRest(snapshot);
+  const warnings: string[] = [];
   const found: Pool[] = [];
   const doubts: string[] = [];
   for (const pool of pools) {
     if (pool.upgrade === undefined) continue;
     const { platform, name, drainLimit } = pool.upgrade;
-    const { label, procedure, isParallel } = PLATFORMS[platform];
+    const { label, procedure, isParallel, needsEmptyNode, skipsBlockedNodes } = PLATFORMS[platform];
+    const skips = skipsBlockedNodes && drainLimit === undefined;
+    const skipped = skips ? blockedNodes(cluster, platform, pool.nodes) : [];
+    const spared = workloadsTolerating(cluster, procedure.drain?.sparesTolerating, pool.nodes);
+    if (spared !== "")
+      warnings.push(
+        `${platform} doesn't evict the pods of ${spared}, which tolerate its taint. They end with their nodes, whatever their budgets say`,
+      );
+    const returning = workloadsTolerating(cluster, needsEmptyNode, pool.nodes);
+    if (returning !== "")
+      doubts.push(
+        `${platform} fails if evicted pods return to their node, and those of ${returning} tolerate the cordon`,
+      );
     const { max, window } = paceOf(pool, pool.upgrade, during, doubts);
     found.push({
       ...ONE_POOL,
@@ -41,8 +59,9 @@ export function platformUpgradeOf({ pools = [] }: Snapshot, during: During): Pla
       selector: [{ key: label, operator: "In", values: [name] }],
       max: { value: max, isPercent: false },
       after: found.flatMap((other) =>
-        isParallel && other.platform === platform ? [] : other.name,
+        (isParallel && other.platform === platform) || other.skipped ? [] : other.name,
       ),
+      ...(skipped.length > 0 && { skipped }),
       procedure: {
         ...procedure,
         ...(window && { window }),
@@ -50,7 +69,7 @@ export function platformUpgradeOf({ pools = [] }: Snapshot, during: During): Pla
       },
     });
   }
-  return { pools: found, doubts };
+  return { pools: found, doubts, warnings };
 }
 
 /** The strictest budget counts. One of no nodes with a schedule closes the window. */

@@ -15,7 +15,7 @@ export interface Running {
 }
 
 /** NaN without a number, so that every comparison is false. */
-const minorOf = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1]);
+export const minorOf = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1]);
 const patchOf = (version: string): number => Number(/^v?1\.\d+\.(\d+)/.exec(version)?.[1]);
 
 /** pkg/machinery/compatibility of Talos has the same distances for each of these minor versions. */

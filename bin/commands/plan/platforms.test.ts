@@ -69,7 +69,7 @@ test("GKE, and Karpenter with a grace period, go on without the budget", async (
   expect(Math.floor(gke.all.middle / HOUR)).toBe(1);
   const karpenter = [...managed("Karpenter", main(1)), ...stuck];
   expect(Math.floor((await rollout([...karpenter, grace])).all.middle / HOUR)).toBe(2);
-  expect((await rollout([...karpenter, nodePool({})])).verdict).toBe("hangs");
+  expect((await rollout([...karpenter, nodePool({})])).verdict).toBe("incomplete");
 });
 
 /** With reboots of an hour, the hours are the batches. */
@@ -123,4 +123,65 @@ test.each([
   );
   expect(forecast).toMatchObject({ policy: "EKS", verdict });
   expect(forecast.all?.middle ?? 0).toBeLessThan(HOUR / 4);
+});
+
+const TOLERANT = { tolerations: [{ operator: "Exists" }] };
+
+test("Karpenter skips only the node whose budget allows no eviction, and other pools don't wait for it", async () => {
+  const [, , , ofEks] = managed("EKS", main(4));
+  const items = [...managed("Karpenter", main(3)), ofEks as Item, nodePool({})];
+  const db = [...pods("db", [1]), budget("db", { minAvailable: 1 })];
+  expect((await rollout([...items, ...db])).never).toEqual([
+    { hosts: ["n1"], why: "Karpenter skips them, because budget shop/db allows no eviction" },
+  ]);
+});
+
+test("Karpenter asks no budget about the pods that tolerate its taint", async () => {
+  const answer = (spec: object, limit: number) =>
+    rollout([
+      ...managed("Karpenter", main(3)),
+      nodePool({}),
+      ...pods("web", [1, 1], {}, spec),
+      budget("web", { minAvailable: limit }),
+    ]);
+  expect((await answer({}, 1)).interrupted ?? []).toEqual([]);
+  const { interrupted, verdict, warnings } = await answer(TOLERANT, 2);
+  expect([verdict, interrupted[0].workload]).toEqual(["done", "Deployment shop/web"]);
+  expect(warnings.join()).toContain("doesn't evict the pods of Deployment shop/web");
+});
+
+test.each([
+  ["EKS", "unknown"],
+  ["GKE", "done"],
+] as const)("on %s, a pod that tolerates the cordon gives %s", async (platform, verdict) => {
+  const items = [...managed(platform, main(3)), ...pods("web", [1, 2], {}, TOLERANT)];
+  expect((await rollout(items)).verdict).toBe(verdict);
+});
+
+async function mayBegin(items: readonly object[], flags = ""): Promise<string> {
+  const { text } = await plan(`rollout -n 1 -w 1 --json ${flags}`.trim(), { a: list(...items) });
+  const found = JSON.parse(text).properties.find(
+    ({ name }: { name: string }) => name === "may-begin",
+  );
+  return found ? `${found.state}: ${found.detail}` : "";
+}
+
+test.each([
+  ["AKS", { maxUnavailable: 0 }, /^broken: AKS refuses .*shop.db/],
+  ["AKS", { minAvailable: 2 }, /^open: AKS may refuse .*shop.db/],
+  ["AKS", { minAvailable: 1 }, /^$/],
+  ["GKE", { maxUnavailable: 0 }, /^$/],
+] as const)("%s examines the budget %j before it begins: %s", async (platform, limit, expected) => {
+  const db = [...pods("db", [1, 2]), { ...budget("db", limit), status: { expectedPods: 2 } }];
+  expect(await mayBegin([...managed(platform, main(3)), ...db])).toMatch(expected);
+});
+
+test.each([
+  ["v1.33.0", "Ubuntu 22.04.5 LTS", /^$/],
+  ["v1.35.0", "Ubuntu 22.04.5 LTS", /^open: no node shows that the control plane has reached 1.34/],
+  ["v1.36.0", "Ubuntu 22.04.5 LTS", /^broken: .*at most 3 minor versions older/],
+  ["1.52.0", "Bottlerocket OS 1.50.0 (aws-k8s-1.32)", /^$/],
+])("managed nodes of 1.32 go to %s with %s: %s", async (release, os, expected) => {
+  const items = [...managed("EKS", main(2), os), ...pods("web", [1, 2])];
+  expect(await mayBegin(items, `--to ${release}`)).toMatch(expected);
 });

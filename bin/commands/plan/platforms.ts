@@ -5,7 +5,10 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
 import { withKubeletVersions } from "./upgrades.js";
 
-type Plannable = Pick<RolloutRequest, "policy" | "controller" | "doubts" | "platformPools"> &
+type Plannable = Pick<
+  RolloutRequest,
+  "policy" | "controller" | "doubts" | "platformPools" | "warnings"
+> &
   Partial<Pick<RolloutRequest, "inventory">>;
 
 /** Drains without a named controller are the platform's, unless the policy says that the nodes only reboot. */
@@ -18,12 +21,16 @@ export function onPlatform<Named extends Plannable>(
   const { controller = "rolling", replace = true } = reboot.controller ?? {};
   const isPlain = reboot.strategy === "rolling" && controller === "rolling" && replace;
   if (!isPlain || named.controller || driver || inventory.kubernetes === undefined) return named;
-  const { pools, doubts } = platformUpgradeOf(inventory.kubernetes, [start, start + HORIZON]);
+  const { pools, doubts, warnings } = platformUpgradeOf(inventory.kubernetes, [
+    start,
+    start + HORIZON,
+  ]);
   if (pools.length === 0) return named;
   return {
     ...named,
     platformPools: pools,
     doubts: [...(named.doubts ?? []), ...doubts],
+    warnings: [...(named.warnings ?? []), ...warnings],
     ...(to !== undefined && { inventory: nearerVersions(inventory, to) }),
   };
 }

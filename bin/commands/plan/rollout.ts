@@ -53,6 +53,7 @@ import {
 import { addLimit, LIMITS_HELP } from "./limits.js";
 import { BUILT_IN_POLICIES, type NamedPolicy, openPolicies } from "./policies.js";
 import { refuseUnused } from "./unused-options.js";
+import { beginProperties } from "./upgrades.js";
 
 interface RolloutFlags extends AcceptFlags, InventoryFlags, DataFlags {
   readonly to?: string;
@@ -215,6 +216,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   const plans = (flags.find?.includes("max_reboots") ? opened.map(withLock) : opened).map(
     ({ isStaged, name, ...rules }) => ({
       name,
+      prechecks: beginProperties(inventory, { ...rules, version: rules.version ?? flags.to ?? "" }),
       planned: planRollout({
         inventory,
         ...rules,
@@ -235,7 +237,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   );
   const forecasts: RolloutForecast[] = [];
   const properties: JudgedProperty[] = [];
-  for (const { name, planned } of plans) {
+  for (const { name, planned, prechecks } of plans) {
     const futures = flags.seeds ?? usualFutures(planned.plan);
     const found = await search(
       planned.plan,
@@ -253,6 +255,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     forecasts.push(answer);
     const disruptions = answer.done < answer.hosts ? disruptionsOf(planned.plan) : [];
     for (const judged of [
+      ...prechecks,
       ...rolloutProperties(answer, planned.doubts ?? []),
       ...startProperties(inventory, disruptions),
     ]) {

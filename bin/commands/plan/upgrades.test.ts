@@ -434,3 +434,23 @@ test.each([
   const { limits } = await forecast([...talos(5), ...own, tuppr({ parallelism: 3 })]);
   expect(limits).toMatchObject([{ holds }]);
 });
+
+const [, AGENT_PLAN] = k3sPlans({ version: "v1.34.1+k3s1" });
+
+test.each([
+  ["the next minor version", k3sPlans(), ""],
+  ["the one after it", k3sPlans({ version: "v1.35.1+k3s1" }), "must not skip a minor version"],
+  [
+    "only the agents",
+    [planOf("agent", { ...AGENT_PLAN?.spec, prepare: undefined })],
+    "must not be newer than an API server",
+  ],
+])("k3s upgrades %s", async (_, plans, objection) => {
+  const items = [...k3s(), ...pods("web", [4]), ...plans];
+  const { code, text } = await plan("rollout -n 1 -w 1 --json", { a: list(...items) });
+  const found = JSON.parse(text).properties.find(
+    ({ name }: { name: string }) => name === "may-begin",
+  );
+  expect(found?.detail ?? "").toContain(objection);
+  expect([found?.state, code]).toEqual(objection === "" ? [undefined, 0] : ["broken", 1]);
+});

@@ -1,12 +1,16 @@
 /** Which of a cluster's controllers a rollout is about, and which release each of them installs. */
 
 import {
+  budgetObjections,
   type Demands,
   demandsOf,
   type FoundController,
+  skewObjections,
   type WholeInventory,
 } from "../../../adapters/inventory/index.js";
+import type { JudgedProperty } from "../../../core/kernel/index.js";
 import { isNewer, needsUpdate } from "../../../core/rules/policy/index.js";
+import type { RolloutRequest } from "../../../sim/plan/index.js";
 
 /** Tells a version of Kubernetes from one of the OS under it. Talos is at 1.1x. */
 const OF_KUBERNETES = /k3s|rke2|^v?1\.[2-9]\d(\.|$)/;
@@ -122,4 +126,31 @@ export function releaseOf(
   else if (hosts.some((host) => due.get(host.name) && isNewer(host.version ?? "", version)))
     warnings.push(`${version} is lower than the version that some hosts run`);
   return { version, due, stalls, doubts, warnings };
+}
+
+/** Whether Kubernetes and the platform allow an upgrade. Empty if nothing speaks against it. */
+export function beginProperties(
+  { hosts, kubernetes, upgrades }: WholeInventory,
+  upgrade: Pick<RolloutRequest, "controller" | "due" | "platformPools" | "restarts" | "version">,
+): JudgedProperty[] {
+  if (kubernetes === undefined || upgrades === undefined) return [];
+  const { controller, due, platformPools = [], restarts, version } = upgrade;
+  // Bottlerocket's own versions look like those of Kubernetes.
+  const mayBeOfOs = !upgrades.isTalos && hosts.some((host) => /^v?1\.\d/.test(host.version ?? ""));
+  const isOfKubernetes =
+    restarts !== undefined ||
+    (controller === undefined && OF_KUBERNETES.test(version) && !mayBeOfOs);
+  const isUpgraded = (node: string): boolean => (due?.size ? due.get(node) === true : true);
+  const objections = [
+    ...(isOfKubernetes
+      ? skewObjections(kubernetes.nodes, upgrades.kubelets, version, isUpgraded)
+      : []),
+    ...budgetObjections(
+      kubernetes,
+      platformPools.flatMap(({ platform }) => platform ?? []),
+    ),
+  ];
+  const first = objections.find(({ isSure }) => isSure) ?? objections[0];
+  if (first === undefined) return [];
+  return [{ name: "may-begin", state: first.isSure ? "broken" : "open", detail: first.reason }];
 }

@@ -42,7 +42,10 @@ export function controllerConfig(
   random: Generator,
 ): ControllerConfig {
   const { pools } = settings;
-  const paused = new Set(settings.paused);
+  const paused = new Set([
+    ...settings.paused,
+    ...pools.flatMap(({ skipped = [] }) => skipped.map(({ node }) => node)),
+  ]);
   const stalls = new Map(settings.stalls?.map((stall) => [stall.node, stall]));
   const ranks = ranksOf(settings, nodes, random);
   const controlled = nodes.map((node, id): ControlledNode => {

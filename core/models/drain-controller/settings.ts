@@ -70,6 +70,8 @@ export interface Pool {
   readonly procedure?: Partial<Procedure>;
   /** Present if a platform upgrades the pool itself. */
   readonly platform?: Platform;
+  /** The nodes that never get a place, each with a clause for people. */
+  readonly skipped?: readonly { readonly node: string; readonly reason: string }[];
 }
 
 /** A node whose upgrade never succeeds. It keeps its place for good. */
@@ -136,7 +138,7 @@ export const ONE_POOL: Pool = {
 
 const having = (key: string): Selector => [{ key, operator: "Exists", values: [] }];
 
-const FORCED: DrainOptions = { ...KUBECTL_DRAIN, force: true, deleteEmptyDirData: true };
+export const FORCED: DrainOptions = { ...KUBECTL_DRAIN, force: true, deleteEmptyDirData: true };
 
 /** Without a pause, only the client's rate limit slows the retries. */
 const RATE_LIMIT: Micros = 200 * MILLISECOND;

@@ -1,9 +1,9 @@
 import type { Cluster } from "./cluster.js";
 import type { ControlPlane } from "./control-plane.js";
 import type { Refusal } from "./eviction.js";
-import { isLive, type Pod, type Selector, type Snapshot } from "./objects.js";
+import { isLive, type Pod, type Selector, type Snapshot, type Taint } from "./objects.js";
 import { ownerOf } from "./owners.js";
-import { selects } from "./selectors.js";
+import { selects, tolerates } from "./selectors.js";
 
 /** The flags of `kubectl drain`, whose code all controllers use. */
 export interface DrainOptions {
@@ -19,6 +19,8 @@ export interface DrainOptions {
   readonly podSelector: Selector;
   /** Namespaces whose pods stay. */
   readonly spares: readonly string[];
+  /** Pods that tolerate this taint stay. */
+  readonly sparesTolerating?: Taint;
   /** With or without `--ignore-daemonsets`. If absent, even the pods of a missing DaemonSet are ignored. */
   readonly daemonSets?: "ignored" | "refused";
   /** Pods whose `deadlineMs` is earlier are skipped before any other filter. */
@@ -83,8 +85,9 @@ export function beginDrain(cluster: Cluster, node: number, options: DrainOptions
 }
 
 /** False for the pods that kubectl's pkg/drain/filters.go skips without an error. */
-function isDrained({ owners }: Snapshot, pod: Pod, options: DrainOptions): boolean {
-  const { daemonSets, podSelector, skipsBeforeMs = 0, spares } = options;
+export function isDrained({ owners }: Snapshot, pod: Pod, options: DrainOptions): boolean {
+  const { daemonSets, podSelector, skipsBeforeMs = 0, spares, sparesTolerating } = options;
+  if (sparesTolerating && tolerates(pod.spec.tolerations, sparesTolerating)) return false;
   if (pod.deadlineMs !== undefined && pod.deadlineMs < skipsBeforeMs) return false;
   const owner = pod.owner === null ? undefined : owners[pod.owner];
   if (owner?.kind === "Node") return false;

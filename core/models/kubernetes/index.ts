@@ -21,6 +21,7 @@ export {
   evictWaiting,
   heldText,
   holdsOf,
+  isDrained,
   KUBECTL_DRAIN,
   type Obstacle,
 } from "./drain.js";
@@ -116,6 +117,7 @@ export {
   selectorOf,
   selects,
   selectsNode,
+  tolerates,
   UNREACHABLE,
 } from "./selectors.js";
 export { possibleRebuildsFrom, volumesStoppedBy } from "./storage.js";

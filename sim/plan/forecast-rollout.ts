@@ -4,13 +4,20 @@ import { exactDuration } from "../../core/view/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import type { Digest } from "./digest.js";
 import { chooseExamples, exampleOf } from "./examples.js";
-import { type ForecastOptions, forecastOf, plansWithoutRules, withoutRule } from "./forecast.js";
+import {
+  digestsOf,
+  type ForecastOptions,
+  forecastOf,
+  plansWithoutRules,
+  withoutRule,
+} from "./forecast.js";
 import type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 import { PlanRunner } from "./plan-runner.js";
 import { remarksOn } from "./remarks.js";
 import type { PlannedRollout } from "./request.js";
 import type { PlannedSpan, RolloutPlan } from "./rollout-plan.js";
 import { rulesOf } from "./rules.js";
+import { isSteady, STEADY_FROM } from "./steady.js";
 import { digestsOnThreads } from "./threads.js";
 import { judge } from "./verdict.js";
 
@@ -25,6 +32,18 @@ export function usualFutures({ drains }: RolloutPlan): number {
   const share = Math.min(1, PODS_MANY / pods) ** 1.5;
   return Math.max(FUTURES.least, Math.round(FUTURES.most * share));
 }
+
+/** Futures without pods cost little. A limit on 95 % of the futures, and failures by chance, need them all. */
+const mayEndEarly = (
+  { drains, fails }: RolloutPlan,
+  { endsWhenSteady = false, failures, futures, limits }: ForecastOptions,
+): boolean =>
+  endsWhenSteady &&
+  futures > STEADY_FROM &&
+  drains?.snapshot != null &&
+  failures === null &&
+  fails === undefined &&
+  limits.every(({ kind }) => kind === "quorum" || kind === "outages");
 
 /** Answers a plan: executes it many times, and without each of its rules. */
 export async function forecastRollout(
@@ -51,11 +70,12 @@ export async function forecastRollout(
   const few = Math.min(futures, Math.max(3, Math.round(usualFutures(plan) / 10)));
   const total = futures + others.length * few;
   let done = 0;
+  const onFuture = (): void => progress?.(Math.min(++done, total), total);
   const run = (other: RolloutPlan, count: number): Promise<readonly Digest[]> =>
-    digestsOnThreads({ plan: other, questions, first: seed, count }, threads, () =>
-      progress?.(Math.min(++done, total), total),
-    );
-  const digests = await run(plan, futures);
+    digestsOnThreads({ plan: other, questions, first: seed, count }, threads, onFuture);
+  const digests = mayEndEarly(plan, options)
+    ? digestsOf(plan, questions, seed, futures, onFuture, isSteady)
+    : await run(plan, futures);
   const without: WithoutRule[] = [];
   for (const [rule, other] of others) {
     without.push(withoutRule(rule, await run(other, few)));

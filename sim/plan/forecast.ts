@@ -26,6 +26,8 @@ export interface ForecastOptions extends Questions {
   /** Name of the policy. */
   readonly policy: string;
   readonly futures: number;
+  /** Whether fewer futures will do, once more of them no longer change the answer. */
+  readonly endsWhenSteady?: boolean;
   /** Seed of the first future. */
   readonly seed: number;
   readonly limits: readonly Limit[];
@@ -39,21 +41,27 @@ export type Forecast = Omit<
   | ("example" | "moreExamples")
 >;
 
-/** Executes a plan with several seeds, from `first` on. */
+/**
+ * Executes a plan with several seeds, from `first` on.
+ *
+ * @param isEnough - asked after each future; true ends the series early
+ */
 export function digestsOf(
   plan: RolloutPlan,
   questions: Questions,
   first: number,
   count: number,
   onFuture?: () => void,
+  isEnough?: (digests: readonly Digest[]) => boolean,
 ): Digest[] {
   const futures = new PlanRunner(plan);
   const needing = hostsNeeding(plan);
-  return Array.from({ length: count }, (_, i) => {
-    const digest = digestOf(plan, needing, futures.run(first + i), first + i, questions);
+  const digests: Digest[] = [];
+  for (let seed = first; seed < first + count && !isEnough?.(digests); seed++) {
+    digests.push(digestOf(plan, needing, futures.run(seed), seed, questions));
     onFuture?.();
-    return digest;
-  });
+  }
+  return digests;
 }
 
 /** Returns the numbers of the hosts that need the release. */

@@ -93,6 +93,7 @@ export function capacityRows(
     rows.push(["placement", forecast.mode]);
   }
   if (unsized.length > 0) rows.push(["left out", `hosts of unknown size: ${names(unsized)}`]);
+  rows.push(...(forecast.changes ?? []).map((change): Row => ["changed", printable(change)]));
   rows.push(...leftOutRows(leftOut, NAMES_SHOWN));
   // The lines of the verdict have said these.
   const said = new Set(judged.map(({ detail }) => printable(detail)));

@@ -31,7 +31,7 @@ import {
   type Span,
   YEARS,
 } from "../../../sim/scenario/index.js";
-import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
+import { fitted, rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
 import { wholeNumber } from "../../flags/option-table.js";
 import { asTyped } from "../../input/samples.js";
@@ -40,6 +40,7 @@ import { type DataFlags, formatOption, printData } from "../../terminal/data.js"
 import { conclude } from "../../terminal/exit.js";
 import { packageVersion } from "../../terminal/package.js";
 import { withProgress } from "../../terminal/progress.js";
+import { outputWidth } from "../../terminal/width.js";
 import { type AcceptFlags, acceptOption, EXIT_CODES_HELP } from "./accept.js";
 import { withoutTimesOf } from "./durations.js";
 import {
@@ -147,7 +148,7 @@ export function rolloutCommand(): Command {
     .addOption(timeOption("--repair <time>", "how long a failed host stays down", "1h"))
     .option(
       "-n, --seeds <n>",
-      "number of simulated rollouts; more find rarer troubles (default: 200, and down to 10 beyond 1,000 pods)",
+      "number of simulated rollouts; more find rarer troubles (default: 200; with pods, until the answer is steady)",
       wholeNumber(1, 1_000_000),
     )
     .option("--first-seed <n>", "first random seed", wholeNumber(0, SEED_MAX), 1)
@@ -247,7 +248,14 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     const answer = await withProgress(`planning with ${name}`, (progress) =>
       forecastRollout(
         found === null ? planned : { ...planned, plan: withValues(planned.plan, found) },
-        { ...questions, policy: nameWith(name, found), futures, seed, limits },
+        {
+          ...questions,
+          policy: nameWith(name, found),
+          futures,
+          endsWhenSteady: flags.seeds === undefined,
+          seed,
+          limits,
+        },
         flags.workers,
         progress,
       ),
@@ -284,7 +292,10 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     rollouts: forecasts,
   };
   if (flags.json === true) printData(json, flags);
-  else console.log(`${judgementText(judgement)}\n${forecasts.map(rolloutText).join("\n\n")}`);
+  else {
+    const text = `${judgementText(judgement)}\n${forecasts.map(rolloutText).join("\n\n")}`;
+    console.log(fitted(text, outputWidth()));
+  }
   conclude(judgement.verdict);
 }
 

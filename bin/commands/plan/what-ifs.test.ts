@@ -83,6 +83,7 @@ describe("a DaemonSet", () => {
     expect(await used(a, agent("1"))).toEqual([1, 4, 0]);
     const { code, text } = await plan("capacity", { a, b: agent("2") });
     expect([code, text]).toEqual([1, expect.stringContaining("shop/agent-n2 has no place")]);
+    expect(text).toMatch(/cpu on n2.*changed +DaemonSet shop.agent gets 2 new pods/s);
   });
 
   test("replaces its pods, and doesn't add to them", async () => {

@@ -133,6 +133,7 @@ function atRest(before: Inventory, question: CapacityQuestion): AtRest {
     fewest: { hosts: uses.length, bound: 0, resource: null },
     stranded: resources.map(({ name }, i) => strandedOf(uses, name, i)),
     leftOut: [...inventory.leftOut, ...reasonsOf(inventory.unchecked)],
+    ...(inventory.changes && { changes: inventory.changes }),
     ...(doubts.length === 0 ? {} : { doubts }),
     ...(resize && { resize }),
   };

@@ -121,6 +121,8 @@ export interface CapacityForecast {
   readonly stranded: readonly Stranded[];
   /** The parts of the input that no answer counts. */
   readonly leftOut: readonly string[];
+  /** What the manifests in later files change. Absent if nothing. */
+  readonly changes?: readonly string[];
   /** The size and use of each pool in each zone. */
   readonly pools?: readonly PoolUse[];
   /** Present for Kubernetes. */

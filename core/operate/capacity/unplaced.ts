@@ -3,6 +3,7 @@ import {
   Fit,
   type Misfit,
   misfitsOf,
+  misfitText,
   newNodeFit,
   type PodSpec,
 } from "../../models/kubernetes/index.js";
@@ -45,6 +46,17 @@ function reasonOf(cluster: Cluster, spec: PodSpec, away: Away): Reason {
   if (spec.refusal !== undefined) return refused(spec.refusal);
   const onNew = newNodeFit(cluster, spec, new Set(away.isDomain ? away.nodes : []));
   if (!cluster.nodes.some(({ isReady }) => isReady)) return refused("no node is ready", onNew.fits);
+  // A pod that names its node, as that of a DaemonSet does, is welcome on no copy of it.
+  const [own, ...others] = new Fit(cluster, spec).candidates;
+  if (
+    !onNew.fits &&
+    onNew.misfit?.filter === "node-affinity" &&
+    own !== undefined &&
+    others.length === 0
+  ) {
+    const misfit = commonMisfit(cluster, spec, [own]);
+    if (misfit !== null) return refused(`${misfitText(misfit)} on ${cluster.node(own).name}`);
+  }
   const misfit =
     (onNew.fits ? commonMisfit(cluster, spec, onNew.like) : onNew.misfit) ??
     misfitsOf(cluster, spec).find((each) => !isUnwelcome(each));

@@ -46,4 +46,4 @@ export {
   readInventory,
   type WholeInventory,
 } from "./read.js";
-export { readPrices } from "./table/index.js";
+export { readPrices, readUsage } from "./table/index.js";

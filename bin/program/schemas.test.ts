@@ -38,6 +38,7 @@ test.each([
   ["plan-rollout", "plan rollout sample:cluster --seeds 5"],
   ["plan-capacity", "plan capacity sample:cluster --fit cpu=1 --lose host --down 1"],
   ["plan-capacity", "plan capacity sample:cluster --find nodes"],
+  ["plan-capacity", "plan capacity sample:cluster --growth 30%/quarter --horizon 1y"],
   ["plan-drain", "plan drain sample:cluster"],
   ["status", "status --hosts sample:hosts"],
   ["explain", "explain sample:outage"],

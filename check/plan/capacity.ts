@@ -12,6 +12,7 @@ import {
 } from "../../core/operate/capacity/index.js";
 import { counted, namesText, plural } from "../../core/view/index.js";
 import { lostVolumesText } from "../../viz/plan/index.js";
+import { growthProperty } from "./growth.js";
 import { CLAIMS, property } from "./property.js";
 import { STARTS_HELP } from "./starts.js";
 
@@ -24,7 +25,8 @@ Properties, besides the limits. A limit replaces the property of its name:
   pending       in Kubernetes, no pod lacks a place today
 ${STARTS_HELP}
   volumes       no volume loses its last replica
-  fit           with --fit: the replicas of a manifest have room, and nothing puts the count in doubt`;
+  fit           with --fit: the replicas of a manifest have room, and nothing puts the count in doubt
+  growth        with --growth: no pool runs out until the horizon`;
 
 /** Judges a cluster by the default properties, and by the limits of `--require`. */
 export function capacityProperties(
@@ -43,6 +45,7 @@ export function capacityProperties(
   );
   if (fit !== null && !isRequired("fit")) properties.push(fitProperty(forecast, fit, isKubernetes));
   return [
+    ...(forecast.growth ? [growthProperty(forecast.growth)] : []),
     ...properties,
     ...required.map(limitProperty),
     ...volumeProperty(forecast),

@@ -7,8 +7,8 @@ export function capacityVerdict(forecast: CapacityForecast, judgement: Judgement
   const { properties, verdict } = judgement;
   const line = verdictLine(judgement);
   const claim = claimOf(forecast);
-  // The verdict of a search is about other nodes than the user has.
-  if (claim === "" || verdict === "unknown" || forecast.found !== undefined) return line;
+  // The verdict of a search is about other nodes than the user has, and that of growth about other pods.
+  if (claim === "" || verdict === "unknown" || forecast.found || forecast.growth) return line;
   const head = `${verdictHead(judgement)}: `;
   const reason = line.slice(head.length);
   if (verdict === "failed") {

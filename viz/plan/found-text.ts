@@ -36,7 +36,9 @@ export function foundText(
     "a core costs the same in every type. Give --prices to compare them";
   const rows = [
     ...pools.map((pool): Row => ["pool", poolText(pool, forecast)]),
-    ...rowsOf("checked", [checkedText(forecast)]),
+    ...rowsOf("checked", [
+      `${eventsOf(forecast).join(", ")}; without new nodes from an autoscaler`,
+    ]),
     ...rowsOf("no help", [
       unmended.length > 0 &&
         `more nodes don't mend ${unmended.join(" and ")}, and these add no harm`,
@@ -60,22 +62,31 @@ export function changedPoolsText(found: FoundNodes, forecast: CapacityForecast):
 const rowsOf = (label: string, texts: readonly (string | false | undefined)[]): Row[] =>
   texts.flatMap((text): Row[] => (text ? [[label, printable(text)]] : []));
 
+/** The currency and the period of prices; null if cores were counted. */
+type CostUnit = Omit<PriceList, "prices"> | null;
+
+const costNumber = (cost: number, unit: CostUnit): string =>
+  unit === null ? String(cost) : cost.toFixed(cost < 10 ? 3 : 2);
+
+/** Such as "USD per hour". Empty if the prices name neither. */
+export function costUnitText(unit: CostUnit): string {
+  if (unit === null) return "cores";
+  return printable(`${unit.currency ?? ""} ${unit.period ? `per ${unit.period}` : ""}`.trim());
+}
+
+export const costText = (cost: number, unit: CostUnit): string =>
+  `${costNumber(cost, unit)} ${costUnitText(unit)}`.trimEnd();
+
 function headline({ cost, pools }: FoundNodes, prices: PriceList | null): string {
   const total = (side: "before" | "after"): number =>
     pools.reduce((sum, pool) => sum + countOf(pool[side]), 0);
-  const amount = (value: number): string =>
-    prices === null ? String(value) : value.toFixed(value < 10 ? 3 : 2);
-  const unit =
-    prices === null
-      ? " cores"
-      : `${prices.currency ? ` ${printable(prices.currency)}` : ""}${prices.period ? ` per ${prices.period}` : ""}`;
-  const costs = `${prices === null ? "with" : "for"} ${amount(cost.after)}${unit}`;
+  const costs = `${prices === null ? "with" : "for"} ${costText(cost.after, prices)}`;
   if (!pools.some(isChanged))
     return `Keep the ${counted(total("before"), "node")}, ${costs}: no cheaper set was found`;
   const percent = Math.round((100 * Math.abs(cost.after - cost.before)) / cost.before);
   const change =
     percent === 0 ? "" : ` (${percent} % ${cost.after < cost.before ? "less" : "more"})`;
-  return `That takes ${counted(total("after"), "node")} ${costs}, in place of today's ${total("before")} ${prices === null ? "with" : "for"} ${amount(cost.before)}${change}`;
+  return `That takes ${counted(total("after"), "node")} ${costs}, in place of today's ${total("before")} ${prices === null ? "with" : "for"} ${costNumber(cost.before, prices)}${change}`;
 }
 
 function poolText(pool: FoundPool, { resources }: CapacityForecast): string {
@@ -95,10 +106,10 @@ function poolText(pool: FoundPool, { resources }: CapacityForecast): string {
   );
 }
 
-function checkedText({ losses, rolling }: CapacityForecast): string {
-  const events = [
+/** The losses and the update that a forecast has simulated. */
+export function eventsOf({ losses, rolling }: CapacityForecast): string[] {
+  return [
     ...losses.map(({ domain }) => `the loss of any ${domain}`),
     ...(rolling === null ? [] : [`an update of ${counted(rolling.asked, "node")} at a time`]),
   ];
-  return `${events.join(", ")}; without new nodes from an autoscaler`;
 }

@@ -6,6 +6,7 @@ export { capacityVerdict } from "./capacity-verdict.js";
 export { drainAnswer, drainText, type InputRemarks } from "./drain-text.js";
 export { fitted } from "./fitted.js";
 export { changedPoolsText, foundText } from "./found-text.js";
+export { growthClaim, growthText, periodText, poolTitle } from "./growth-text.js";
 export { lostVolumesText } from "./loss-text.js";
 export { capacityPage, drainPage, rolloutPage } from "./page/index.js";
 export { mayNodesHelp } from "./remedy-text.js";

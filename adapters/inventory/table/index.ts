@@ -23,3 +23,4 @@ export {
   readPodTable,
 } from "./table.js";
 export { type Sheet, unreadColumns } from "./unread.js";
+export { readUsage } from "./usage.js";

@@ -47,6 +47,10 @@ export interface CapacityFlags extends AcceptFlags, DataFlags {
   readonly add?: readonly string[];
   readonly fixedPools?: boolean;
   readonly find?: "nodes";
+  /** Rates such as `30%/quarter`, or files with past usage. */
+  readonly growth?: readonly string[];
+  /** In months. */
+  readonly horizon?: number;
   /** File with the prices of instance types. */
   readonly prices?: string;
   readonly require?: readonly TypedLimit[];

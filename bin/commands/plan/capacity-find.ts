@@ -41,10 +41,10 @@ export function planNodes(
   origin: Origin,
 ): Answer {
   const inventory = withFixedPools(whole);
-  const { down = 1, lose = "host", ...others } = given;
-  const flags = { ...others, lose, ...(down > 0 && { down }) };
+  const flags = withSearchDefaults(given);
+  const { down = 0, lose } = flags;
   const asked = accept(readQuestion(inventory, flags));
-  refuseUnsearchable(inventory, asked);
+  refuseUnsearchable("--find nodes", inventory, asked);
   const prices = flags.prices === undefined ? null : openPrices(flags.prices, inventory);
   const { forecast, found, question } = findNodes(
     inventory,
@@ -65,12 +65,24 @@ export function planNodes(
   );
 }
 
+/** A search loses one host and drains one at a time, unless the flags say otherwise. */
+export function withSearchDefaults(
+  given: CapacityFlags,
+): CapacityFlags & { readonly lose: string } {
+  const { down = 1, lose = "host", ...others } = given;
+  return { ...others, lose, ...(down > 0 && { down }) };
+}
+
 /** Without pods, or with only some of them, fewer nodes would always seem enough. */
-function refuseUnsearchable(inventory: Inventory, { fit, manifest }: CapacityQuestion): void {
+export function refuseUnsearchable(
+  flag: string,
+  inventory: Inventory,
+  { fit, manifest }: CapacityQuestion,
+): void {
   const { doubts = [], hosts, pods } = inventory;
   if (hosts.every(({ capacity }) => capacity === null)) {
     refuseFlag(
-      "--find nodes for hosts of unknown size",
+      `${flag} for hosts of unknown size`,
       "the CPU and memory of the hosts",
       "Add the columns cpu and memory, or read a dump of Kubernetes.",
     );
@@ -78,7 +90,7 @@ function refuseUnsearchable(inventory: Inventory, { fit, manifest }: CapacityQue
   const missing = doubts.find(({ about }) => about === "pods");
   if (missing !== undefined) {
     refuseFlag(
-      `--find nodes, although ${missing.reason}`,
+      `${flag}, although ${missing.reason}`,
       "all pods that the nodes must carry",
       "Read the whole cluster.",
     );
@@ -86,21 +98,21 @@ function refuseUnsearchable(inventory: Inventory, { fit, manifest }: CapacityQue
   const unsized = unsizedPods(inventory);
   if (unsized !== null) {
     refuseFlag(
-      `--find nodes, although ${unsized}`,
+      `${flag}, although ${unsized}`,
       "the sizes of the pods",
       "Give them requests, or add pods.metrics.k8s.io to the dump.",
     );
   }
   if (pods.length === 0 && fit === null && manifest === undefined) {
     refuseFlag(
-      "--find nodes without pods",
+      `${flag} without pods`,
       "the pods that the nodes must carry",
       "Add them to the dump, or give them with --workload.",
     );
   }
 }
 
-function openPrices(path: string, inventory: Inventory): PriceList {
+export function openPrices(path: string, inventory: Inventory): PriceList {
   const { content, file } = orRefuse(() => wholeFile(path));
   keepInput(path);
   const list = accept(readPrices(content, file));

@@ -8,6 +8,8 @@ import { conclude } from "../../terminal/exit.js";
 import { acceptOption, EXIT_CODES_HELP } from "./accept.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { planNodes, typedWords } from "./capacity-find.js";
+import { planGrowth } from "./capacity-growth.js";
+import { readHorizon } from "./growth-flags.js";
 import {
   fetchInventory,
   type InventoryFlags,
@@ -56,9 +58,18 @@ export function capacityCommand(): Command {
         .choices(["nodes"])
         .conflicts(["without", "add"]),
     )
+    .addOption(
+      new Option(
+        "--growth <rate>",
+        "say when each pool runs out, or with --find what to buy by when: 30%/quarter, POOL=5%/month, or a file with past usage",
+      )
+        .argParser(repeated)
+        .conflicts("fit"),
+    )
+    .option("--horizon <time>", "with --growth: how far to look ahead (default: 2y)", readHorizon)
     .option(
       "--prices <file>",
-      "with --find: a table of instance types with their prices and sizes (default: count cores, and use the cluster's types)",
+      "with --find or --growth: a table of instance types with their prices and sizes (default: count cores, and use the cluster's types)",
     )
     .option("--require <limit>", "what must hold, besides the default properties", addCapacityLimit)
     .addOption(acceptOption())
@@ -85,7 +96,8 @@ Examples:
   orrery plan capacity cluster.json --fit cpu=2,memory=4Gi --lose host,rack,zone --down 2
   orrery plan capacity --context prod --fit deployment.yaml --lose zone --require fit
   orrery plan capacity cluster.json --without pool=old --add 3:cpu=8
-  orrery plan capacity cluster.json --find nodes --lose zone --prices prices.csv`,
+  orrery plan capacity cluster.json --find nodes --lose zone --prices prices.csv
+  orrery plan capacity cluster.json --growth 30%/quarter --lose host --html growth.html`,
     )
     .action(async (paths: string[], flags: CapacityFlags & InventoryFlags) => {
       const inventory = openInventory(
@@ -101,15 +113,21 @@ Examples:
         },
         {
           flags: ["--prices"],
-          isUnused: flags.find === undefined,
-          because: "only --find nodes compares prices",
+          isUnused: flags.find === undefined && flags.growth === undefined,
+          because: "only --find nodes and --growth use prices",
+        },
+        {
+          flags: ["--horizon"],
+          isUnused: flags.growth === undefined,
+          because: "only --growth looks ahead",
         },
       ]);
       const origin = originRows(paths, flags);
+      const planToday = flags.find === undefined ? planCapacity : planNodes;
       const { text, verdict } =
-        flags.find === undefined
-          ? planCapacity(inventory, flags, typedWords(command), origin)
-          : planNodes(inventory, flags, typedWords(command), origin);
+        flags.growth === undefined
+          ? planToday(inventory, flags, typedWords(command), origin)
+          : planGrowth(inventory, flags, origin);
       console.log(text);
       conclude(verdict);
     });

@@ -1,6 +1,7 @@
 import type { Misfit, NodeDrain, WorkloadLoss } from "../../models/kubernetes/index.js";
 import type { FoundNodes } from "./found.js";
 import type { Amounts, Manifest, Resource } from "./inventory.js";
+import type { Growth } from "./timeline.js";
 
 /** How a host is chosen among those with room for a pod. */
 export const PACKINGS = {
@@ -134,6 +135,8 @@ export interface CapacityForecast {
     /** The command that gives this forecast without a search. */
     readonly command: string;
   };
+  /** Present with `--growth`. All other fields are about today, with the nodes that `--find nodes` buys for today. */
+  readonly growth?: Growth;
   /** Present if the question has limits. */
   readonly limits?: readonly JudgedLimit[];
   /** What the inventory lacks, and could change the answer. */
@@ -182,6 +185,8 @@ export interface HostUse {
 export interface Unplaced {
   /** The names of the pods. */
   readonly pods: readonly string[];
+  /** In Kubernetes, those that their rules allow on some node, which is too full. Absent if there is none. */
+  readonly crowded?: readonly string[];
   /** What most of them lack, first. */
   readonly reasons: readonly {
     /** What they lack. Where `fitsNewNode` is false, it is what an empty node would still refuse them for. */

@@ -27,6 +27,13 @@ export {
 } from "./forecast.js";
 export type { FoundNodes, Price, PriceList } from "./found.js";
 export { hostsMatching, poolName } from "./groups.js";
+export {
+  growthForecast,
+  HISTORY_DAYS_MIN,
+  poolNames,
+  type Sample,
+  trendOf,
+} from "./growth/index.js";
 export type {
   Amounts,
   Disruption,
@@ -44,3 +51,10 @@ export { doubtAboutFit, judgeLimit, judgeRoom } from "./limits.js";
 export { lossesOf } from "./losses.js";
 export { withFixedPools } from "./resize.js";
 export { unsizedPods } from "./sizes.js";
+export {
+  type GrowingPool,
+  type Growth,
+  type GrowthQuestion,
+  type GrowthRate,
+  PERIOD_MONTHS,
+} from "./timeline.js";

@@ -21,9 +21,18 @@ export function resized(
   before: Inventory,
   question: CapacityQuestion,
 ): { readonly inventory: Inventory; readonly resize?: Resize } {
+  const { add = [], without = [] } = question;
+  const isSame = without.length === 0 && add.every(({ count }) => count === 0);
+  return isSame ? { inventory: before } : rescheduled(before, question);
+}
+
+/** The same, but in Kubernetes the pods that wait get their places even if no host changes. */
+export function rescheduled(
+  before: Inventory,
+  question: CapacityQuestion,
+): { readonly inventory: Inventory; readonly resize: Resize } {
   const without = new Set(question.without);
   const added = newHosts(before, question);
-  if (without.size + added.length === 0) return { inventory: before };
   const kept = [...before.hosts.keys()].filter((host) => !without.has(host));
   const hosts = [
     ...before.hosts.filter((_, i) => !without.has(i)),

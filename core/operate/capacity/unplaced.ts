@@ -1,6 +1,7 @@
 import {
   type Cluster,
   Fit,
+  lacksRoom,
   type Misfit,
   misfitsOf,
   misfitText,
@@ -30,8 +31,11 @@ export function describeUnplaced(cluster: Cluster, ids: readonly number[], away:
     const id = JSON.stringify(reason);
     reasons.set(id, { ...reason, pods: (reasons.get(id)?.pods ?? 0) + 1 });
   }
+  const lacking = new Set(bySpec.keys().filter((spec) => lacksRoom(cluster, spec)));
+  const crowded = pods.filter(({ spec }) => lacking.has(spec)).map(({ name }) => name);
   return {
     pods: pods.map(({ name }) => name),
+    ...(crowded.length > 0 && { crowded }),
     reasons: [...reasons.values()].sort((a, b) => b.pods - a.pods),
   };
 }

@@ -9,8 +9,10 @@ import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle, misfitRows, remarksOn } from "../capacity-text.js";
 import { capacityVerdict } from "../capacity-verdict.js";
 import { drainRows, nodesOf, VERDICTS } from "../drain-text.js";
+import { basisRows, outlookRows } from "../growth-text.js";
 import { why } from "../loss-text.js";
 import { poolCells } from "../sizing-text.js";
+import { growthSections } from "./growth-sections.js";
 import { hostUse, partsKey } from "./host-use.js";
 import { note, rowsList } from "./rows.js";
 import { table } from "./table.js";
@@ -23,25 +25,26 @@ export function capacityPage(
   judgement: Judgement,
   origin: readonly Row[] = [],
 ): Html {
-  const { hosts, losses } = forecast;
+  const { growth, hosts, losses } = forecast;
   const known = losses.filter((each) => each.losses.length > 0 && forecast.pods > 0);
   const answer = capacityTitle(forecast);
+  const rows = growth
+    ? [...outlookRows(growth), ...basisRows(forecast, growth)]
+    : capacityRows(forecast, judgement.properties).filter(([, text]) => text !== answer);
   return page({
     title: capacityVerdict(forecast, judgement),
     lead:
-      tag("p", { class: "answer" }, plain(answer)) +
-      rowsList([
-        ...propertyRows(judgement),
-        ...capacityRows(forecast, judgement.properties).filter(([, text]) => text !== answer),
-        ...origin,
-      ]),
+      (growth ? "" : tag("p", { class: "answer" }, plain(answer))) +
+      rowsList([...propertyRows(judgement), ...rows, ...origin]),
+    ...(growth && { style: "#cost :is(th, td:not(:nth-child(3))) { white-space: nowrap; }" }),
     sections: [
+      ...(growth ? growthSections(forecast, growth) : []),
       ...(hosts.length === 0
         ? []
         : [
             {
               id: "use",
-              title: "Hosts by use",
+              title: growth ? "Today's hosts by use" : "Hosts by use",
               body: `${note("Fullest first. A stranded part is free, but too small or of the wrong shape for the pods of this cluster.")}${partsKey()}${hostUse(forecast)}`,
             },
             {

@@ -5,7 +5,7 @@ import { type Plan, sum, type TypedPool, todayOf } from "./plan.js";
 import type { Trials } from "./trials.js";
 
 /** The largest cluster that Kubernetes supports, which is also the most that `--add` takes. */
-const NODES_MAX = 5_000;
+export const NODES_MAX = 5_000;
 
 /** A plan with so many nodes that its harms are those which no node mends. */
 export interface Ample {

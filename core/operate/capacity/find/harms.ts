@@ -40,7 +40,8 @@ const inLosses = ({ losses }: CapacityForecast, harms: (loss: Loss) => readonly 
     all.flatMap(harms).map(([name, size]): Harm => [`${domain} ${name}`, size]),
   );
 
-const batchesOf = ({ rolling }: CapacityForecast): Batch[] =>
+/** The batches of an update that have harm. */
+export const batchesOf = ({ rolling }: CapacityForecast): Batch[] =>
   rolling === null
     ? []
     : [rolling.worst, ...(rolling.needed?.hosts ?? [])].filter(

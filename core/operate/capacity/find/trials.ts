@@ -9,6 +9,12 @@ import { changeOf, keyOf, type Plan, type TypedPool } from "./plan.js";
 /** Judges a forecast by the properties that decide the verdict. */
 export type Judge = (forecast: CapacityForecast) => readonly JudgedProperty[];
 
+/** A limit on the update or the quorum is open in a part that has no loss or no batch, and is judged in the others. */
+export const judgePart = (judge: Judge, part: CapacityForecast): JudgedProperty[] =>
+  judge(part).filter(
+    ({ name }) => name !== "quorum" && (name !== "update" || part.rolling !== null),
+  );
+
 /** A plan with its whole forecast. */
 export interface Tried {
   readonly forecast: CapacityForecast;
@@ -88,11 +94,7 @@ export class Trials {
         .flatMap((origin, host) => (watched.has(origin) ? host : []))
         .sort((a, b) => (podsOn[b]?.length ?? 0) - (podsOn[a]?.length ?? 0));
     for (const forecast of forecastParts(this.#inventory, question, fullestFirst)) {
-      // A limit on the update or the quorum is open in a part that has no loss or no batch, and is judged in the others.
-      const properties = this.#judge(forecast).filter(
-        ({ name }) => name !== "quorum" && (name !== "update" || forecast.rolling !== null),
-      );
-      yield { forecast, harms: harmsOf(forecast, properties) };
+      yield { forecast, harms: harmsOf(forecast, judgePart(this.#judge, forecast)) };
     }
   }
 }

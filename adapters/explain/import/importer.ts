@@ -6,6 +6,7 @@ import { ComplaintStore } from "./complaints.js";
 import type { Guess, Listed, TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
 import type { HostLog, Timed } from "./host-log.js";
+import { lifeFacts } from "./lives/index.js";
 import { type Matchers, matchersOf } from "./matcher.js";
 import type { SettledLogs } from "./merge.js";
 import type { SettledHost } from "./near-lines.js";
@@ -111,7 +112,7 @@ export class Importer implements FileSink<FileReader> {
     );
     for (const log of logs) {
       this.#complaints.add(log.complaints());
-      this.#templates.push([log.host, log.templates.end()]);
+      this.#templates.push([log.host, log.templates.end(log.programs.size > 0)]);
     }
     const { assumed, clock } = reader;
     this.#files.push({ file, pathHost, began, ended, offset: clock.shown, assumed });
@@ -148,6 +149,7 @@ export class Importer implements FileSink<FileReader> {
       ...this.#store.facts(),
       ...this.#complaints.facts(),
       ...changeFacts(logs, cut?.end),
+      ...lifeFacts(logs),
     ];
     const facts = withoutDuplicates(settledFacts(files, kept, aliases));
     const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);

@@ -192,6 +192,9 @@ export const SHAPES = {
   "log.ended": { file: text },
   "log.problem": { cause: text, isHint: flag, program: text, unit: text },
   "node.condition": { condition: text },
+  "node.ended": { how: text, program: text },
+  "node.missed": { node: text, program: text },
+  "node.started": { nodes: number, program: text, startUp: number },
   "operator.action": {
     cloudConfig: text,
     content: text,

@@ -125,6 +125,21 @@ export const SIMULATOR = {
     about: "A line that a table of messages names as a cause",
     sentence: ({ text }) => text("text"),
   },
+  "node.ended": {
+    about: "In real logs, a program without rules was stopped, failed, or wrote its last line",
+    sentence: ({ host, text }) => {
+      if (text("how") === "stopped") return `${host} began to shut down`;
+      return `${host} ${text("how") === "failed" ? "failed" : "was last heard of"}`;
+    },
+  },
+  "node.missed": {
+    about: "In real logs, the first line of a loss that a peer wrote while a node was away",
+    sentence: ({ host }) => `${host} reported a loss`,
+  },
+  "node.started": {
+    about: "In real logs, a program without rules started",
+    sentence: ({ host }) => `${host} started`,
+  },
   "network.resumed": {
     about: "A stalled TCP stream between two etcd members flows again",
     line: ({ text }) => `to ${text("to")}`,

@@ -132,7 +132,7 @@ export function storyOf(
 
 /** Whether real logs end during an outage, whose length then only says when they were collected. */
 function isUnrecovered(timeline: Timeline, { kind, to, from }: Problem): boolean {
-  const isOutage = /^(?:unit|quorum|leader|member)$/.test(kind);
+  const isOutage = /^(?:unit|quorum|leader|member|node)$/.test(kind);
   return isImported(timeline) && isOutage && to === null && timeline.duration - from >= SECOND;
 }
 

@@ -4,4 +4,13 @@
  * templates.ts counts the lines as they are read, signs.ts finds the changes in these counts, and episodes.ts chooses those to show.
  */
 export { changeFacts } from "./episodes.js";
-export { type Line, TemplateTable, templateOf, type Writers, weightOf } from "./templates.js";
+export type { Run } from "./runs.js";
+export { OF_THE_SYSTEM } from "./signs.js";
+export {
+  type Line,
+  TemplateTable,
+  templateOf,
+  type Writer,
+  type Writers,
+  weightOf,
+} from "./templates.js";

@@ -67,7 +67,7 @@ const SURPRISE = 5;
 const START: Micros = 3 * SECOND;
 
 /** Rules of their own judge these, even if a log has none of their lines. */
-const OF_THE_SYSTEM = /^(?:kernel|systemd.*|audit.*)$/;
+export const OF_THE_SYSTEM = /^(?:kernel|systemd.*|audit.*)$/;
 
 const settled = (run: Run): Run => {
   const shift = run.guess.corrected(run.from) - run.from;
@@ -153,7 +153,7 @@ function collect(logs: readonly (readonly [string, Writers])[]): {
 }
 
 /** A template, and each status of an error in a place where it has had a success. */
-function withCodes(series: Series): Omit<Series, "codes">[] {
+function withCodes(series: Series): Pick<Series, "words" | "weight" | "runs">[] {
   const errors = [...series.codes.values()].flatMap((values) =>
     values !== null && (values.has(200) || values.has(204))
       ? [...values].filter(([code]) => code >= 400)

@@ -27,6 +27,8 @@ export interface Series {
   readonly words: readonly string[];
   /** 1 unless they report trouble. */
   readonly weight: number;
+  /** False if they take their time from the line before. */
+  readonly hasTime: boolean;
   readonly runs: Runs;
   /** By their place in the line, the numbers that may be a status. Null for a place with too many values. */
   readonly codes: Map<number, Map<number, Runs> | null>;
@@ -46,6 +48,8 @@ export interface Writer {
 export interface Writers {
   readonly all: Runs;
   readonly programs: ReadonlyMap<string, Writer>;
+  /** Whether a program with rules has surely written there. Lines without a tag may match a row by chance. */
+  readonly hasRules: boolean;
 }
 
 /** Of a host in a file, and of a whole import. Beyond the second, each host gets only a few. */
@@ -65,6 +69,8 @@ const HARM = /\b(?:err|timeout|lost|down|abort\w*|exceeded|dropping|hang)\b/i;
 /** Words of a process that has died. */
 export const CRASH =
   /\b(?:(?:terminated|killed|died|exited)\b.{0,24}\bsig(?:nal[ :=]*(?:4|6|7|9|11)\b|segv|abrt|bus|kill)|segmentation fault|segfault|core dumped)/i;
+
+const BANNER = /^\W*Starting\b/;
 
 const REQUEST = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)\b/;
 
@@ -140,6 +146,7 @@ export class TemplateTable {
       series = {
         words: wordsOf(copied(text.slice(0, 300))),
         weight,
+        hasTime: line.hasTime,
         runs: new Runs(),
         codes: new Map(),
       };
@@ -157,15 +164,17 @@ export class TemplateTable {
   }
 
   /** After the last line. What it returns keeps nothing of the file alive. */
-  end(): Writers {
+  end(hasRules: boolean): Writers {
     for (const [writer, line] of this.#lastLines) writer.last = quoteOf(line.entry());
-    return { all: this.all, programs: this.programs };
+    return { all: this.all, programs: this.programs, hasRules };
   }
 
   /** The reason of an error is often on a further line, which has no time. */
   #continues({ hasTime, isStack, text }: Line): boolean {
     const open = this.#open;
     if (hasTime || open === null || open.left === 0) return false;
+    // The banner of the next process may follow the last error of a killed one.
+    if (BANNER.test(text)) return false;
     if (isStack) return true;
     open.left--;
     const { run } = open;

@@ -5,7 +5,7 @@ type Level = Entry["level"];
 /** `fatal` is for the levels after which a process ends. zap's `dpanic` and syslog's `crit` and `alert` don't end it. */
 const WORDS: readonly (readonly [Level, string])[] = [
   ["debug", "t d trace trac trc debug debu dbug dbg"],
-  ["info", "i n info inf notice note"],
+  ["info", "i n info inf information notice note"],
   ["warning", "w warning warn wrn"],
   ["error", "e error erro eror err severe dpanic crit alert"],
   ["fatal", "c f fatal fata ftl panic pani critical emerg emergency"],

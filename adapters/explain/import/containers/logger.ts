@@ -2,6 +2,7 @@ import { SECOND } from "../../../../core/kernel/index.js";
 import { type Fields, fieldsOf, textOf } from "../../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import { parseCutObject, parseObject, unescaped } from "./collected.js";
+import { readHead } from "./head.js";
 import { LEVEL_WORD, levelNamed } from "./level.js";
 import { inZone, isoStamp, localStamp, type Stamp, unixStamp } from "./stamp.js";
 
@@ -191,20 +192,18 @@ export const LOGGERS: readonly Logger[] = [
     pattern: new RegExp(
       String.raw`^(?:\[?(${DATE_TIME})(?: ([A-Z]{3,4})(?= [[\d]))?\]?(?: - [\w.-]{1,200} -| [\w.-]{1,200}(?= (?:${CAPITALS})\b))?)?(?:[ |-]{0,4}(?:\[[^\]]{1,100}\]|\d{1,10}(?= ))){0,3}?[ |-]{0,4}(?:\[(${CAPITALS}|${LEVEL_WORD}|Warning|Note) {0,4}\]:?|(${CAPITALS})(?::|(?= )))(?: {1,8}[|-](?= ))? *`,
     ),
-    read: ([, time = "", zone = "", bracketed, level], rest) =>
-      logged(inZone(isoStamp(time), zone), bracketed ?? level, rest, () => pairsOf(rest)),
+    read: ([, time = "", zone = "", bracketed, level], rest, text) => {
+      const head = time === "" ? readHead(text) : null;
+      const stamp = head?.stamp ?? inZone(isoStamp(time), zone);
+      const message = head?.stamp ? head.message : rest;
+      return logged(stamp, bracketed ?? level, message, () => pairsOf(message));
+    },
   },
   {
     // A warning after the name of a library or module. The name stays in the message, since the tag may not have it.
     first: /[A-Za-z]/,
     pattern: /^[^\s:]{1,64}: \[WARN(?:ING)?\] /,
     read: (_, __, text) => logged(null, "warning", text),
-  },
-  {
-    // Only a time, as in Go's log.
-    first: /[\d[]/,
-    pattern: new RegExp(String.raw`^\[?(${DATE_TIME})(?: (UTC|GMT))?\]?:?[ \t]`),
-    read: ([, time = "", zone = ""], rest) => logged(inZone(isoStamp(time), zone), "", rest),
   },
 ];
 
@@ -218,7 +217,8 @@ export function readLogger(text: string): Logged | null {
     const found = pattern.exec(text);
     if (found !== null) return read(found, text.slice(found[0].length), text);
   }
-  return null;
+  const head = readHead(text);
+  return head && logged(head.stamp, head.level, head.message);
 }
 
 function logged(
@@ -235,7 +235,7 @@ const objectOf = (text: string): Fields => parseObject(text) ?? parseCutObject(t
 /** The names that structured loggers have for each part of a line. */
 const KEYS = {
   message: ["msg", "message", "@message", "event", "log"],
-  level: ["level", "lvl", "severity", "levelname", "log.level", "@level"],
+  level: ["level", "lvl", "severity", "levelname", "log.level", "@level", "s"],
   time: ["ts", "time", "timestamp", "@timestamp", "t", "asctime"],
   error: ["error", "err", "error.message", "exception", "exc_info"],
 } as const;
@@ -263,7 +263,9 @@ function structured(line: Fields): Logged | null {
 /** zap counts seconds, and klog milliseconds. */
 function stampOf(time: unknown): Stamp | null {
   if (typeof time === "number") return unixStamp(time * (time > 1e11 ? 1_000 : SECOND));
-  return typeof time === "string" ? isoStamp(time) : null;
+  // Extended JSON wraps a time in an object.
+  const text = typeof time === "object" ? Object.values(fieldsOf(time))[0] : time;
+  return typeof text === "string" ? (isoStamp(text) ?? readHead(text)?.stamp ?? null) : null;
 }
 
 const QUOTED_MESSAGE = /^"([^"\\]*(?:\\.[^"\\]*){0,999})"(?= [\w/.-]{1,64}=|$)/;

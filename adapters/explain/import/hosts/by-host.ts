@@ -10,7 +10,7 @@ export function byHost(...steps: readonly HostPass[]): Pass {
     const hosts = new Map<string, Finding[]>();
     // A step reads neighbouring facts as neighbouring events, which quoted lines are not.
     const isQuote = ({ kind }: Finding): boolean =>
-      kind === "log.complaint" || kind === "log.changed";
+      /^(?:log\.(?:complaint|changed)|node\.(?:started|ended|missed))$/.test(kind);
     const quotes = findings.facts.filter(isQuote);
     for (const fact of findings.facts) {
       if (isQuote(fact)) continue;

@@ -18,6 +18,7 @@ const COSTS: Readonly<Record<ProblemKind, number>> = {
   writes: 2_000,
   unit: 200,
   member: 100,
+  node: 100,
   copies: 100,
   release: 80,
   leader: 60,

@@ -27,6 +27,8 @@ export const PROBLEM_KINDS = [
   "writes",
   /** An etcd member did not run, or was apart from the others. */
   "member",
+  /** A node of a program without rules was down. */
+  "node",
   /** A fact shows harm, such as a fatal error, but the log shows no outage. */
   "error",
   /** Several hosts were down at the same time. */

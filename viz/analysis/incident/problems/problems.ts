@@ -40,6 +40,7 @@ import {
   updateProblems,
 } from "./hosts.js";
 import { leaseProblems } from "./leases.js";
+import { nodeProblems } from "./nodes.js";
 import { observerProblems } from "./observer.js";
 import { requestOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
@@ -94,6 +95,7 @@ const MEASURES: readonly Measure[] = [
   ofRuns(quorumProblems),
   ofRuns(leaderProblems),
   memberProblems,
+  nodeProblems,
   copyProblems,
   ofRuns(releaseProblems),
   ofRuns(updateProblems),

@@ -4,6 +4,7 @@ import { cached, facts, type LoggedFact, type Span, type Timeline } from "../../
 import { type Burst, type Course, courseOf, isAtStart } from "./course.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
+import { isRoutineNoise } from "./lives.js";
 import { History } from "./member-history.js";
 
 /** Who complains. `member` is an etcd that has shown itself at work, and `cluster` any other program of the cluster. */
@@ -199,6 +200,7 @@ function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "cours
   const isOfMember = program === "etcd" || (WITH_ETCD.test(program) && fields.standing === "facts");
   const mayBeGone = isOfCluster && marks.last;
   const hasGivenUp = isFatal || (mayBeGone && marks.repeated);
+  const hasStopped = isFatal || marks.cause || (marks.last && marks.error);
   return {
     fact,
     host,
@@ -218,6 +220,7 @@ function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "cours
     end: endOf(timeline, fact, writer),
     start: hasGivenUp ? null : startBefore(timeline, fact),
     mayBeGone,
+    isRoutine: !hasStopped && isRoutineNoise(timeline, fact),
     hasRecovered:
       (program === "etcd" && to < (lastAtWork(timeline).get(host) ?? 0)) ||
       (isOfMember && History.of(timeline).wasMemberAway(to)),

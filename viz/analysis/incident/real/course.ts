@@ -26,6 +26,8 @@ export interface Burst {
   readonly mayBeGone: boolean;
   /** Facts show that it has passed. */
   readonly hasRecovered: boolean;
+  /** It began and ended while the nodes of its program started, or were restarted in turn. */
+  readonly isRoutine: boolean;
 }
 
 /** Programs that start together have found each other within this time. */
@@ -48,6 +50,7 @@ const dueWithin = (length: Micros, count: number): Micros =>
 /** The course of a burst, given all bursts of its template on its host, oldest first. */
 export function courseOf(burst: Burst, all: readonly Burst[]): Course {
   const { from, to, count, end, mayBeGone, hasRecovered } = burst;
+  if (burst.isRoutine) return "start";
   // A few quiet minutes do not end what has gone on for days.
   const lull = Math.min((to - from) / 10, RECENT_MAX);
   const quiet = Math.max(lull, dueWithin(to - from, count), mayBeGone ? RECENT_MAX : MINUTE);

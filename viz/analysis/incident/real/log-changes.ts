@@ -13,6 +13,7 @@ import type { Problem, StoryLine } from "../problems/problem.js";
 import { askedTime } from "./asked-time.js";
 import { complaintsOf } from "./complaints.js";
 import { quoteOf, sourceOf } from "./imported.js";
+import { isRoutineNoise } from "./lives.js";
 import { countRepeats } from "./repeats.js";
 
 type Changed = LoggedFact<"log.changed">;
@@ -30,7 +31,13 @@ const STOP_MAX: Micros = 2 * MINUTE;
 /** Rules tell of a writer that was stopped or has failed, and of a host that went down. */
 function isAccountedFor(timeline: Timeline, silence: Changed): boolean {
   const { host, at, fields } = silence;
-  const kinds = ["host.down", "host.rebooting", "etcd.stopped", "systemd.unit"] as const;
+  const kinds = [
+    "host.down",
+    "host.rebooting",
+    "etcd.stopped",
+    "node.ended",
+    "systemd.unit",
+  ] as const;
   return facts(timeline, kinds, 0, { host }).some((fact) => {
     if (Math.abs(fact.at - at) > STOP_MAX) return false;
     if (fact.kind !== "systemd.unit") return fields.program === "" || fact.kind !== "etcd.stopped";
@@ -46,7 +53,7 @@ function isAccountedFor(timeline: Timeline, silence: Changed): boolean {
 /** The weightiest first. Each is in order of time. */
 const episodesOf = cached((timeline: Timeline): readonly (readonly Changed[])[] => {
   const all = [...facts(timeline, ["log.changed"])].filter(
-    (fact) => !isSilence(fact) || !isAccountedFor(timeline, fact),
+    (fact) => !(isSilence(fact) ? isAccountedFor(timeline, fact) : isRoutineNoise(timeline, fact)),
   );
   return [...Map.groupBy(all, ({ fields }) => fields.episode)]
     .sort(([a], [b]) => a - b)

@@ -109,7 +109,7 @@ function leadsAskedTime(timeline: Timeline, problem: Problem): boolean {
 }
 
 /** Kinds whose end is a recovery. That of the others is only their last line. */
-const OUTAGES = /^(?:quorum|leader|member)$/;
+const OUTAGES = /^(?:quorum|leader|member|node)$/;
 
 /** Says that a problem has passed; "" if the logs do not show that. */
 export function endingOf(timeline: Timeline, problem: Problem): string {

@@ -56,6 +56,7 @@ function accountsFor(timeline: Timeline, problem: Problem, complaint: Complaint)
   if (from > end || to < problem.from - AFTER_MAX) return false;
   const isKnown = fact.fields.standing === "facts";
   if (causeIn(complaint) !== "" && !isKnown) return false;
+  if (problem.kind === "node") return to <= end && !complaint.isFatal;
   if (OF_ETCD.test(problem.kind))
     return to <= end && (WITH_ETCD.test(program) || error?.subject === "link");
   const isThere = problem.asks?.some(({ hosts }) => hosts.includes(host)) ?? false;

@@ -19,6 +19,7 @@ import { byWeight, type Complaint, complaintsNear, complaintsOf, weightOf } from
 import { COURSES } from "./course.js";
 import { isPaste, sourceOf } from "./imported.js";
 import { unsettledPods } from "./listed.js";
+import { restartsOf } from "./lives.js";
 import { changedLines, changeProblem } from "./log-changes.js";
 import { openFailures, unfinishedBoots } from "./open-failures.js";
 import { allReady, isBackground, isCleared } from "./present.js";
@@ -306,9 +307,10 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
   notKnown.push("whether units failed or hosts went down: add the whole journals");
   if (ready)
     return { kind: ready.hasPods ? "none" : "unknown", sentence: ready.sentence, notKnown };
-  return {
-    kind: "unknown",
-    sentence: "No problem was found, but Orrery does not know how these programs report one",
-    notKnown,
-  };
+  const restarted = [...new Set(restartsOf(timeline).map(({ host }) => printable(host)))];
+  const sentence =
+    restarted.length > 0
+      ? `No outage was found: ${listNames(restarted)} restarted${restarted.length > 1 ? ", one at a time" : " in order"}`
+      : "No problem was found, but Orrery does not know how these programs report one";
+  return { kind: "unknown", sentence, notKnown };
 }

@@ -34,6 +34,10 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "start etcd on HOST, and look in its journal for why it ended",
     oneOf: ["a kill", "a crash", "a stop"],
   },
+  "node-down": {
+    next: "look in the logs of the kernel and the supervisor on HOST for why the process ended",
+    oneOf: ["a kill", "a crash", "a stop", "the loss of the host"],
+  },
   "member-stalled": {
     next: "{check HOST|look} for a frozen process, swapping and a slow disk",
     oneOf: ["a frozen process", "swapping", "a slow disk"],

@@ -12,6 +12,8 @@ export type Why =
   | "stalled"
   /** Why did the etcd member of this host not run? */
   | "ended"
+  /** How did these nodes of a program without rules end? */
+  | "node"
   /** Why were these running members apart from the others, or stalled? */
   | "apart"
   /** Why did the etcd cluster of these hosts have no quorum? */

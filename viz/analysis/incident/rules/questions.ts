@@ -1,6 +1,7 @@
 import { quoteWord } from "../../../../core/models/shell/index.js";
 import { notStartedAtBoot } from "../problems/containers.js";
 import { leaseExpired } from "../problems/leases.js";
+import { byEndOfLife } from "../problems/nodes.js";
 import { byRebootLoop } from "../problems/reboot-loops.js";
 import { byEndOfRollout, byFailedRelease } from "../problems/rollouts.js";
 import { overQuota } from "../problems/writes.js";
@@ -96,6 +97,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     rules: [podsLost],
     missing: (_, name) => `why ${name} lost its pods: see \`kubectl get events\``,
   },
+  node: { rules: [byEndOfLife] },
   stays: { rules: ofRuns([notRestarted]) },
   container: { rules: [notStartedAtBoot] },
   together: { rules: ofRuns([rebootedTogether]) },

@@ -65,3 +65,29 @@ export function workloadsTolerating(
     ? ""
     : namesText([...new Set(pods.map((pod) => workloadOf(cluster, pod)))]);
 }
+
+/** Kubernetes, the clouds and their drivers set these on each new node, also where they differ within a pool. */
+const OF_PLATFORM =
+  /^ name$|^[\w.-]*\b(?:kubernetes\.io|k8s\.io|k8s\.aws|(?:amazonaws|aws|azure|google|digitalocean)\.com|gke\.io)\/|(?:zone|region)(?:-id)?$/;
+
+/**
+ * A platform makes all nodes of a pool from one template. So somebody has added a label by hand that only some of them have, and
+ * their replacements will lack it. Returns a clause for the first such label that a pod needs.
+ */
+export function labelSetByHand(cluster: Cluster, nodes: readonly number[]): string | undefined {
+  for (const node of nodes) {
+    const { labels } = cluster.node(node);
+    const isRare = (key: string): boolean =>
+      Object.hasOwn(labels, key) &&
+      !OF_PLATFORM.test(key) &&
+      nodes.some((other) => cluster.node(other).labels[key] !== labels[key]);
+    for (const pod of cluster.podsOn(node).map((id) => cluster.pod(id))) {
+      const needed = pod.spec.nodeAffinity
+        .flat(2)
+        .find(({ key, operator }) => /^(?:In|Exists)$/.test(operator) && isRare(key));
+      if (needed !== undefined && isLive(pod))
+        return `${workloadOf(cluster, pod)} needs the label ${needed.key}, which only some nodes of its pool have, so new nodes may lack it`;
+    }
+  }
+  return undefined;
+}

@@ -8,7 +8,7 @@ import {
 import type { NodePool, PoolUpgrade, Snapshot } from "../../../core/models/kubernetes/index.js";
 import { parseGoDuration, UTC_TABLE } from "../../../core/models/update/index.js";
 import { type CronWindow, parseCron, windowOfCrons } from "./cron.js";
-import { atRest, blockedNodes, workloadsTolerating } from "./platform-pods.js";
+import { atRest, blockedNodes, labelSetByHand, workloadsTolerating } from "./platform-pods.js";
 
 const MACROS: ReadonlyMap<string, string> = new Map([
   ["@hourly", "0 * * * *"],
@@ -46,6 +46,8 @@ export function platformUpgradeOf(snapshot: Snapshot, during: During): PlatformU
       warnings.push(
         `${platform} doesn't evict the pods of ${spared}, which tolerate its taint. They end with their nodes, whatever their budgets say`,
       );
+    const byHand = pool.choosesSizes ? undefined : labelSetByHand(cluster, pool.nodes);
+    if (byHand !== undefined) doubts.push(byHand);
     const returning = workloadsTolerating(cluster, needsEmptyNode, pool.nodes);
     if (returning !== "")
       doubts.push(

@@ -185,3 +185,22 @@ test.each([
   const items = [...managed("EKS", main(2), os), ...pods("web", [1, 2])];
   expect(await mayBegin(items, `--to ${release}`)).toMatch(expected);
 });
+
+test.each([
+  ["disk", 1, "unknown"],
+  ["disk", 3, "done"],
+  ["node.kubernetes.io/instance-type", 1, "done"],
+])(
+  "a pod that needs the label %s, which %i of 3 nodes have, gives %s",
+  async (key, count, verdict) => {
+    const labelled = managed("GKE", main(3)).map((node, i) => ({
+      ...node,
+      metadata: {
+        ...node.metadata,
+        labels: { ...node.metadata.labels, ...(i < count && { [key]: "ssd" }) },
+      },
+    }));
+    const db = pods("db", [1], {}, { nodeSelector: { [key]: "ssd" } });
+    expect((await rollout([...labelled, ...db])).verdict).toBe(verdict);
+  },
+);

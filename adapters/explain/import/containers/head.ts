@@ -49,7 +49,8 @@ function splitLevel(patterns: readonly RegExp[], text: string): Omit<Head, "stam
 export function readHead(text: string): Head | null {
   const found = TIMED.exec(text);
   if (found?.groups === undefined) {
-    // Without a time, only a process shows that the line has a head at all.
+    // Without a time, only a process shows that the line has a head at all. Most lines end here, so the cheap test comes first.
+    if (!text.includes("] ")) return null;
     const head = splitLevel(LEVELS.slice(-1), text);
     return head.level === "" ? null : { stamp: null, ...head };
   }

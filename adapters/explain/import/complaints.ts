@@ -1,5 +1,5 @@
 import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { errorNamed, type Fields, subjectOf } from "../../../core/view/index.js";
+import { errorNamed, type Fields, numberOf, subjectOf, textOf } from "../../../core/view/index.js";
 import type { Guess } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import { errorOf, quoted, withError } from "./programs/said.js";
@@ -39,6 +39,8 @@ interface Burst {
   varied?: number;
   readonly message: string;
   readonly standing: LineRole;
+  /** For events of Kubernetes, what they are about. The pods of one workload share a burst. */
+  readonly workload?: string;
   count: number;
   last: Micros;
   /** The place of its last line among those of the file. */
@@ -49,6 +51,10 @@ const isWorthKeeping = ({ level, error, count }: Burst): boolean =>
   level !== "info" || count >= RETRIES_MIN || Boolean(errorNamed(error)?.cause);
 
 const PAUSE_MAX = 10 * MINUTE;
+
+/** The events of two pods may overlap, and the clock of a log may jump back. */
+const isWithinPause = ({ entry, last, workload }: Burst, at: Micros): boolean =>
+  at <= last + PAUSE_MAX && at >= (workload === undefined ? last : entry.at) - PAUSE_MAX;
 
 /** Of a template that comes and goes, the first burst is kept, the last, and the largest between them. */
 const BURSTS_MAX = 6;
@@ -145,7 +151,12 @@ export class Complaints {
       standing === "" &&
       (RETRY.test(text) || (ATTEMPT.test(text) && Boolean(errorOf(entry))));
     if (level === "info" && !isRetry && !errorOf(entry)?.cause) return;
-    const head = `${entry.program} ${level} `;
+    // One event of Kubernetes stands for all its repeats.
+    const ofEvent = entry.program === "kubernetes-event" ? entry.fields : {};
+    const workload = textOf(ofEvent, "workload");
+    const count = numberOf(ofEvent, "count") || 1;
+    const last = entry.at + numberOf(ofEvent, "lasted");
+    const head = `${entry.program} ${level} ${workload}`;
     const template = rememberedTemplate(head, text);
     const limit =
       this.shared.templates < SHARED_TEMPLATES.max ? TEMPLATES_MAX : SHARED_TEMPLATES.few;
@@ -153,12 +164,12 @@ export class Complaints {
     const key = hasRoom ? template : head + (errorOf(entry)?.name ?? "");
     const bursts = this.#bursts.get(key) ?? [];
     const open = bursts.at(-1);
-    if (open !== undefined && open.guess === guess && Math.abs(entry.at - open.last) <= PAUSE_MAX) {
-      open.count++;
+    if (open !== undefined && open.guess === guess && isWithinPause(open, entry.at)) {
+      open.count += count;
       if (open.template !== template) open.isMixed = true;
       if (text !== open.message && subjectOf(text) !== open.subject)
-        open.varied = (open.varied ?? 0) + 1;
-      open.last = Math.max(open.last, entry.at);
+        open.varied = (open.varied ?? 0) + count;
+      open.last = Math.max(open.last, last);
       open.order = order;
       return;
     }
@@ -167,7 +178,6 @@ export class Complaints {
       this.shared.templates++;
     }
     const error = errorOf(entry)?.name ?? "";
-    const { at: last } = entry;
     bursts.push({
       entry: copiedEntry(entry),
       // A slice would keep its whole block of the file in memory.
@@ -176,7 +186,8 @@ export class Complaints {
       level,
       error,
       standing,
-      count: 1,
+      ...(workload !== "" && { workload }),
+      count,
       last,
       order,
     });

@@ -19,18 +19,28 @@ interface EventFields {
   readonly namespace: string;
   readonly component: string;
   readonly count: number;
-  /** When it was last seen, unless it has only ages. */
-  readonly lastAt?: Micros;
+  /** From when it was first seen until it was last seen. */
+  readonly lasted: Micros;
 }
 
+/** The hash of a ReplicaSet's template, the suffix of its pod, or the ordinal of a StatefulSet's. They have no vowels. */
+const GENERATED = /(?:-[b-df-hj-np-tv-z\d]{5,10}){1,2}$|-\d+$/;
+
 function event(text: string, stamp: Stamp | null, sender: string, fields: EventFields): Collected {
+  const { kind, name, namespace } = fields;
+  // A node is the host of its events. The message of any other object seldom names it.
+  const isNamed = kind !== "Node" && name !== "";
+  const object = `${kind.toLowerCase() || "object"} ${namespace && `${namespace}/`}${name}`;
   return {
-    ...collected(text, stamp === null ? null : { ...stamp, isCoarse: false }),
+    ...collected(
+      isNamed ? `${object}: ${text}` : text,
+      stamp === null ? null : { ...stamp, isCoarse: false },
+    ),
     host: fields.kind === "Node" ? fields.name : sender,
     origin: "events",
     program: "kubernetes-event",
     level: fields.type === "Warning" ? "warning" : "info",
-    fields: { ...fields },
+    fields: { ...fields, ...(isNamed && { workload: object.replace(GENERATED, "") }) },
   };
 }
 
@@ -66,7 +76,7 @@ export function eventOf(item: Fields): Collected | null {
       numberOf(item, "count") ||
       numberOf(item, "deprecatedCount") ||
       1,
-    lastAt: (isoStamp(last) ?? stamp)?.clock ?? 0,
+    lasted: stamp === null ? 0 : Math.max(0, (isoStamp(last) ?? stamp).clock - stamp.clock),
   });
 }
 
@@ -94,6 +104,15 @@ const SECONDS: Readonly<Record<string, number>> = {
   s: 1,
 };
 
+function readAge(text = ""): Micros {
+  const parts = text.matchAll(/(\d+)(\w)/g);
+  const seconds = parts.reduce(
+    (sum, [, n, unit = ""]) => sum + Number(n) * (SECONDS[unit] ?? 0),
+    0,
+  );
+  return Math.min(seconds, 1e9) * SECOND;
+}
+
 /** Reads the tables of events that kubectl prints. */
 export class EventTable {
   /** The object that `kubectl describe` is at. */
@@ -115,13 +134,9 @@ export class EventTable {
     >;
     const { kind, name, namespace, node } =
       row.kind === undefined ? this.#described : { ...this.#described, node: "" };
-    const parts = [...(row.first ?? row.last ?? "").matchAll(/(\d+)(\w)/g)];
-    const age = parts.reduce(
-      (sum, [, count, unit = ""]) => sum + Number(count) * (SECONDS[unit] ?? 0),
-      0,
-    );
+    const age = readAge(row.first ?? row.last);
     const stamp: Stamp = {
-      clock: -Math.min(age, 1e9) * SECOND,
+      clock: -age,
       lacks: "present",
       offset: 0,
       isCoarse: false,
@@ -134,6 +149,7 @@ export class EventTable {
       namespace: row.namespace ?? namespace,
       component: row.component ?? "",
       count: Number(row.count ?? 1),
+      lasted: Math.max(0, age - readAge(row.last)),
     });
   }
 }

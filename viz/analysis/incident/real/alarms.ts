@@ -27,6 +27,8 @@ const ALARMS: Readonly<Record<Writer | "routine" | "facts", readonly Alarm[]>> =
     [LASTING, "many"],
   ],
   kernel: [[["recurring", "lasting"], "many", "error", "unlisted"]],
+  // A pod that starts fails a probe or two.
+  events: [[LASTING, "repeated"]],
   // Every host has programs that complain all day.
   other: [[LASTING, "many", "error", "unlisted", "new"]],
   routine: [[COURSES, "repeated", "cause"]],
@@ -52,6 +54,7 @@ const DOUBTS: Readonly<Record<Writer, readonly Alarm[]>> = {
   member: [],
   // The kernel reports a lost disk, link or file server only once, so its silence afterwards shows no recovery.
   kernel: [...OF_BYSTANDERS, [AFTER_START, "new", "error", "unlisted"]],
+  events: OF_BYSTANDERS,
   other: OF_BYSTANDERS,
 };
 

@@ -2,13 +2,13 @@ import { HOUR, MINUTE, type Micros, SECOND } from "../../../../core/kernel/index
 import { errorNamed, groupBy, type KnownError, UNNAMED_HOST } from "../../../../core/view/index.js";
 import { cached, facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import { type Burst, type Course, courseOf, isAtStart } from "./course.js";
-import { logOf, RECENT_MAX } from "./host-facts.js";
+import { logOf, RECENT_MAX, said } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
 import { isRoutineNoise } from "./lives.js";
 import { History } from "./member-history.js";
 
-/** Who complains. `member` is an etcd that has shown itself at work, and `cluster` any other program of the cluster. */
-export type Writer = "member" | "cluster" | "kernel" | "other";
+/** Who complains. `member` is an etcd that has shown itself at work, `cluster` any other program of the cluster, and `events` Kubernetes about a workload. */
+export type Writer = "member" | "cluster" | "kernel" | "events" | "other";
 
 /** What the lines of a complaint show, apart from its course. */
 export type Mark = keyof ReturnType<typeof marksOf>;
@@ -78,7 +78,8 @@ type Fact = Complaint["fact"];
 const fileOf = (fact: LoggedFact): string => sourceOf(fact)?.file ?? "";
 
 /** The message without the words that vary. */
-export const wordsOf = (fact: Fact): string => fact.fields.message.replace(/\S*\d\S*/g, "");
+export const wordsOf = (fact: Fact): string =>
+  said(fact, "workload") + fact.fields.message.replace(/\S*\d\S*/g, "");
 
 function programOf(timeline: Timeline, fact: Fact): string {
   const { host, fields } = fact;
@@ -94,6 +95,7 @@ function programOf(timeline: Timeline, fact: Fact): string {
 }
 
 function writerOf(timeline: Timeline, fact: Fact, program: string): Writer {
+  if ("workload" in fact.data) return "events";
   if (WITH_ETCD.test(program) && lastAtWork(timeline).has(fact.host)) return "member";
   const isChosen = fact.fields.program === "" && !COLLECTED.test(fileOf(fact));
   if (isChosen || VITAL.test(program) || UPDATING.test(program)) return "cluster";
@@ -178,7 +180,11 @@ function startBefore(timeline: Timeline, fact: Fact): Micros | null {
 function endOf(timeline: Timeline, fact: Fact, writer: Writer): Micros {
   const { host, fields } = fact;
   // The host of such a file is often only a label, which has no other logs.
-  if (isOfPod(fact) || (writer === "other" && (fields.isOfContainer || fields.program === "")))
+  if (
+    isOfPod(fact) ||
+    writer === "events" ||
+    (writer === "other" && (fields.isOfContainer || fields.program === ""))
+  )
     return timeline.duration;
   // Files that name no host need not be of the same one.
   const { to } = logOf(timeline, host, host === UNNAMED_HOST ? fileOf(fact) : "");

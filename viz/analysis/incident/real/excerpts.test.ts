@@ -142,3 +142,27 @@ test("a member without a log has not surely ended if one that runs is refused to
   expect(sentence).toContain("h2 ran but refused connections, and h3 did the same or had ended");
   expect(rootCause.kind).toBe("network");
 });
+
+const EVENTS = `LAST SEEN   TYPE   REASON   OBJECT   MESSAGE
+50m   Normal   Started   pod/front-77d5b-m9wzt   Started container front
+1s   Normal   Started   pod/front-77d5b-bq7rn   Started container front`;
+const backOff = (seen: string, pod: string) =>
+  `\n${seen}   Warning   BackOff   pod/${pod}   Back-off restarting failed container`;
+
+test("events keep their object and their count, and the pods of a workload are one problem", () => {
+  const rows = [
+    backOff("9s (x90 over 40m)", "pay-6b8d4-q7r2n"),
+    backOff("5s (x10 over 20m)", "pay-6b8d4-zz2kp"),
+    backOff("3s (x30 over 30m)", "cart-5f7c9-x2k4q"),
+  ];
+  const told = (some: string[]) => explained(EVENTS + some.join("")).problem.text;
+  expect(told(rows.slice(0, 2))).toMatch(
+    /^Kubernetes reported "pod pay-6b8d4-q7r2n: Back-off.*\(90 times, and 10 similar/,
+  );
+  expect(told(rows)).toMatch(/pod cart-5f7c9-x2k4q: Back-off.*\(30 times in /);
+});
+
+test("an event that has ended, or came only twice, is no alarm", () => {
+  const rows = backOff("35m (x9 over 40m)", "pay-0") + backOff("20m (x2 over 21m)", "cart-0");
+  expect(JSON.stringify(explained(EVENTS + rows))).not.toContain("Kubernetes reported");
+});

@@ -75,7 +75,10 @@ export function complaintProblems(timeline: Timeline, problems: readonly Problem
     .filter((one) => concernOf(one) === "alarm" && !isBackground(timeline, one))
     .filter((one) => !problems.some((problem) => accountsFor(timeline, problem, one)))
     .sort((a, b) => byUrgency(a, b) || byWeight(a, b));
-  const groups = groupBy(open, (one) => `${one.program || one.host} ${causeIn(one)}`);
+  const groups = groupBy(
+    open,
+    (one) => `${said(one.fact, "workload") || one.program || one.host} ${causeIn(one)}`,
+  );
   return [...groups.values()]
     .map(([first, ...others]) => {
       const all = [first, ...others.slice(0, 1_000).filter((one) => isAlike(one, first))];
@@ -122,7 +125,7 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const writer =
     program === ""
       ? listNames(named) || printable(sourceOf(fact)?.file ?? "")
-      : printable(program) + where;
+      : printable(program.replace(/^kubernetes-event$/, "Kubernetes")) + where;
   const text = `${writer} reported ${isFatal ? "the fatal error " : ""}"${words.replace(/^fatal error: /, "")}"${often}`;
   const { index } = fact;
   const asks = [{ why: "error" as const, hosts, name: "", index, from: first.from, to }];
@@ -159,6 +162,15 @@ export const byComplaint: Rule = (timeline, { index, hosts, from }) => {
   if (own.error !== null && causeIn(own) !== "") {
     const cause = causeOfError(own.error, hosts, own.fact);
     return { who: [], text: own.error.meaning, facts: [], cause };
+  }
+  if (own.writer === "events") {
+    const object = printable(own.fact.fields.message.split(": ", 1).join());
+    return {
+      who: [],
+      text: "",
+      facts: [],
+      missing: [`what led to it: describe the ${object}, and read its logs`],
+    };
   }
   // A program often ends with a timeout, and has said just before what it could not do.
   const earlier = complaintsNear(timeline, { from, to: from }).find(

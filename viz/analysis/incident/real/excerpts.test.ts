@@ -155,7 +155,7 @@ test("events keep their object and their count, and the pods of a workload are o
     backOff("5s (x10 over 20m)", "pay-6b8d4-zz2kp"),
     backOff("3s (x30 over 30m)", "cart-5f7c9-x2k4q"),
   ];
-  const told = (some: string[]) => explained(EVENTS + some.join("")).problem.text;
+  const told = (some: string[]) => explained(EVENTS + some.join("")).problem?.text;
   expect(told(rows.slice(0, 2))).toMatch(
     /^Kubernetes reported "pod pay-6b8d4-q7r2n: Back-off.*\(90 times, and 10 similar/,
   );

@@ -86,6 +86,8 @@ export interface Patterns {
   readonly templates: readonly Pattern[];
   /** The lines that are missing in either list. */
   readonly uncounted: number;
+  /** The sorted times of the lines that report trouble. */
+  readonly errors: Float64Array;
 }
 
 /** The files of real logs. All functions reject with a message for the user. */

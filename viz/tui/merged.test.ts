@@ -48,8 +48,16 @@ async function merged(path = folder) {
   };
   await press("m");
   const screen = () => screenLines(player, { columns: 80, rows: 23 }, false).join("\n");
-  return { press, screen: () => stripVTControlCharacters(screen()) };
+  return { player, press, screen: () => stripVTControlCharacters(screen()) };
 }
+
+test("the picture has the errors of all files, without a key", async () => {
+  const { player, screen } = await merged();
+  player.dispatch({ kind: "cancel" });
+  player.dispatch({ kind: "view", view: "overview" });
+  await vi.waitUntil(() => player.ui.patterns.errors, { timeout: 20_000, interval: 5 });
+  expect(screen()).toMatch(/errors {2}█ {44}█ *\n/);
+});
 
 test("the merged lines scroll to both ends of the logs, and skip none", async () => {
   const { press } = await merged();

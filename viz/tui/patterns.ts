@@ -30,6 +30,7 @@ export function reducePatterns(ui: UiDraft, action: PatternAction, timeline: Tim
       list.isOpen = !list.isOpen || ui.pager !== null;
       ui.pager = null;
       makeRoom(ui);
+      sayUncounted(ui);
       break;
     case "scroll":
       list.row = Math.max(0, Math.min(rows.length - 1, list.row + action.by));
@@ -51,17 +52,23 @@ export function reducePatterns(ui: UiDraft, action: PatternAction, timeline: Tim
       if (hides) ui.message = "m now leaves these lines out; x undoes that";
       break;
     }
-    case "counted": {
-      const { uncounted } = action.patterns;
+    case "counted":
       list.rows = rowsOf(action.patterns);
-      if (uncounted > 0)
-        ui.message = `left out ${counted(uncounted, "line")} without a time, or of too many kinds`;
+      list.errors = action.patterns.errors;
+      list.uncounted = action.patterns.uncounted;
+      sayUncounted(ui);
       break;
-    }
     case "failed":
+      if (list.isOpen || ui.message === "") ui.message = action.problem;
       list.isOpen = false;
-      ui.message = action.problem;
+      list.errors = new Float64Array();
   }
+}
+
+function sayUncounted(ui: UiDraft): void {
+  const { isOpen, uncounted } = ui.patterns;
+  if (isOpen && uncounted > 0)
+    ui.message = `left out ${counted(uncounted, "line")} without a time, or of too many kinds`;
 }
 
 function rowsOf({ writers, templates }: Patterns): PatternRow[] {

@@ -1,4 +1,4 @@
-import { EMPTY, filter, map, Observable, type Subscription, switchMap } from "rxjs";
+import { EMPTY, filter, map, Observable, type Subscription, startWith, switchMap } from "rxjs";
 import type { Timeline } from "../analysis/timeline/index.js";
 import type { LogFiles } from "./log-files.js";
 import type { PagerAction } from "./pager.js";
@@ -27,6 +27,7 @@ export function serveFiles(player: Player, files: LogFiles): Subscription {
   };
   return player.changes
     .pipe(
+      startWith(null),
       map(() => needOf(player.ui)),
       filter((need) => running === null || need === null || !covers(running, need)),
       switchMap(serve),
@@ -37,7 +38,8 @@ export function serveFiles(player: Player, files: LogFiles): Subscription {
 type Need = RegExp | Pager | "counts";
 
 function needOf({ pager, patterns }: UiState): Need | null {
-  if (pager === null) return patterns.isOpen && patterns.rows === null ? "counts" : null;
+  if (pager === null)
+    return (patterns.isOpen ? patterns.rows : patterns.errors) === null ? "counts" : null;
   const { search, excerpt, line } = pager;
   if (search?.hits === null) return search.pattern;
   if (pager.around !== undefined) return excerpt === null ? pager : null;

@@ -91,20 +91,22 @@ export function reduceUi(
 ): UiState {
   const change = CHANGES[action.kind] as Change<Action>;
   return changeUi(ui, (draft) => {
-    if (!KEEP_MESSAGE.includes(action.kind === "pager" ? action.action.kind : action.kind))
-      draft.message = "";
+    const { kind } = action.kind === "pager" || action.kind === "patterns" ? action.action : action;
+    if (!KEEP_MESSAGE.includes(kind)) draft.message = "";
     change(draft, action, timeline, matches);
   });
 }
 
 /** These come without a key, so the result of the last key stays on the screen. */
-const KEEP_MESSAGE: readonly (Action | PagerAction)["kind"][] = [
+const KEEP_MESSAGE: readonly (Action | PagerAction | PatternAction)["kind"][] = [
   "tick",
   "notes",
   "grown",
   "worst-problem",
   "read",
   "merged",
+  "counted",
+  "failed",
 ];
 
 type Change<Of> = (ui: UiDraft, action: Of, timeline: Timeline, matches: Matches) => void;

@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { TraceNote } from "../../core/view/index.js";
 import type { LaneRow, Problem } from "../analysis/incident/index.js";
-import type { Choice, Excerpt, FilePlace, Hits, Merged, Pattern } from "./log-files.js";
+import type { Choice, Excerpt, FilePlace, Hits, Merged, Pattern, Patterns } from "./log-files.js";
 
 export type Panel = "hosts" | "units" | "events" | "details";
 
@@ -61,6 +61,9 @@ export interface PatternList {
   /** Null while the lines are counted. */
   readonly rows: readonly PatternRow[] | null;
   readonly row: number;
+  /** For the picture, so the lines are counted at once. Null until then. */
+  readonly errors: Patterns["errors"] | null;
+  readonly uncounted: number;
   /** The keys of the patterns that the lines of all files leave out. */
   readonly hidden: readonly string[];
 }
@@ -143,7 +146,7 @@ export function initialUi(notes: readonly Note[] = []): UiState {
     filter: "",
     prompt: null,
     pager: null,
-    patterns: { isOpen: false, rows: null, row: 0, hidden: [] },
+    patterns: { isOpen: false, rows: null, row: 0, errors: null, uncounted: 0, hidden: [] },
     trace: null,
     filesProblem: "an imported log has only the events; replay the original files for all lines",
     hasShell: false,

@@ -28,7 +28,8 @@ const EXAMPLE_MAX = 2_000;
 
 /**
  * @param duration - of the import
- * @returns with `uncounted`, the lines that have no time or came beyond the limit of rows
+ * @returns with `uncounted`, the lines that have no time or came beyond the limit of rows, and with `errors`, the times of
+ * the lines that report trouble
  */
 export async function countPatterns(
   paths: readonly string[],
@@ -36,7 +37,8 @@ export async function countPatterns(
   duration: Micros,
   marks: readonly { readonly file: string; readonly line: number }[],
   signal: AbortSignal,
-): Promise<{ writers: Counted[]; templates: Counted[]; uncounted: number }> {
+): Promise<{ writers: Counted[]; templates: Counted[]; uncounted: number; errors: Float64Array }> {
+  const errors: Micros[] = [];
   const writers = new Map<string, Counted>();
   const templates = new Map<string, Counted & { readonly isTrouble: boolean }>();
   let beyond = 0;
@@ -53,6 +55,7 @@ export async function countPatterns(
     }
     if (writer === undefined || template === undefined) beyond++;
     const isTrouble = template?.isTrouble ?? line.isTrouble();
+    if (isTrouble) errors.push(line.at);
     const bin = Math.max(0, Math.min(BINS - 1, Math.floor((line.at * BINS) / (duration || 1))));
     for (const row of [writer, template]) {
       if (row === undefined) continue;
@@ -68,6 +71,7 @@ export async function countPatterns(
     writers: [...writers.values()],
     templates: [...templates.values()],
     uncounted: untimed + beyond,
+    errors: Float64Array.from(errors).sort(),
   };
 }
 

@@ -53,6 +53,7 @@ export { bootsOf } from "./real/boots.js";
 export { missingIn } from "./real/changes.js";
 export { hasAssumedTimes, isImported, readingOf, type Source, sourceOf } from "./real/imported.js";
 export { lastLinesOf, linesBesideSteps, QUOTE_MAX } from "./real/last-lines.js";
+export { type Absence, absencesOf } from "./real/lives.js";
 export { recentChanges, writerChanges } from "./real/log-changes.js";
 export { isFailedStart } from "./real/open-failures.js";
 export { nameOf as releaseName } from "./real/releases.js";

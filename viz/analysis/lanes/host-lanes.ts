@@ -1,8 +1,10 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { isTerminated, printable, type RoleLabel } from "../../../core/view/index.js";
+import { isImported } from "../incident/index.js";
 import type { HostHistory, Timeline } from "../timeline/index.js";
 import { overlaid, simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./lane.js";
+import { loggedBars } from "./logged-bars.js";
 import { isInHostLane, type Processes } from "./processes.js";
 
 const ROLES: Readonly<Record<RoleLabel, readonly [tone: Tone, text: string]>> = {
@@ -44,7 +46,8 @@ export function hostLanes(
     const now = latest.hosts[i];
     const end = now !== undefined && isTerminated(now) ? (now.terminatedAt ?? duration) : duration;
     const name = printable(host.name);
-    const ofHost = barsOf(host, duration, end);
+    const stated = barsOf(host, duration, end);
+    const ofHost = isImported(timeline) ? loggedBars(timeline, host.name, stated) : stated;
     const own = isInHostLane(timeline, name) ? processes.get(name) : undefined;
     const bars =
       own === undefined

@@ -7,6 +7,7 @@ export type Tone =
   | "candidate"
   | "stopped"
   | "up"
+  | "unknown"
   | "down"
   | "rebooting"
   | "removed"

@@ -63,4 +63,4 @@ export { type Subject, subjectsOf } from "./subjects.js";
 export { runWithin } from "./time-limit.js";
 export { Timeline } from "./timeline.js";
 export { dayMeant, type TimesMeant, timesMeant } from "./times-meant.js";
-export { isPowerUnknown } from "./unrecorded.js";
+export { isPowerUnknown, witnessedUntil } from "./unrecorded.js";

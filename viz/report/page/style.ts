@@ -24,7 +24,7 @@ svg text.mark { fill: var(--paper); font-weight: 600; }
 .bad, .few, .failed { fill: var(--bad); } .warn { fill: var(--candidate); } .fault { fill: var(--fault); } .action { fill: var(--ink); }
 .lock { fill: var(--lock); } .active { fill: var(--active); } .enough, .served { fill: var(--enough); }
 .down { fill: url(#hatch-down); } .rebooting { fill: url(#hatch-rebooting); }
-.removed { fill: none; stroke: var(--faint); stroke-dasharray: 2 4; } .stopped { fill: url(#hatch-stopped); } .many { fill: url(#hatch-many); }
+.removed, .unknown { fill: none; stroke: var(--faint); stroke-dasharray: 2 4; } .stopped { fill: url(#hatch-stopped); } .many { fill: url(#hatch-many); }
 svg .on-leader, svg .on-bad, svg .on-failed, svg .on-few, svg .on-lock { fill: var(--paper); }
 svg .on-down, svg .on-rebooting, svg .on-stopped, svg .on-many {
   paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round;

@@ -163,7 +163,8 @@ export function clusterState(scene: Scene): Item[] {
   const { judgement } = timeline;
   if (judgement !== null)
     add("verdict", VERDICT_WORDS[judgement.verdict], VERDICT_STYLES[judgement.verdict]);
-  if (unknown > 0)
+  if (known.length === 0 && unknown > 0) add("hosts", `${unknown}, not known if up`, "dim");
+  else if (unknown > 0)
     add(
       "hosts",
       `${up}/${hosts.length}, ${unknown} unknown`,

@@ -7,6 +7,7 @@ import { type Span, type Style, span } from "../cells.js";
 /** From the most ordinary to the worst. If bars share a cell, the worse one shows, so that no failure hides behind a success. */
 const LOOKS: Readonly<Record<Tone, readonly [sign: string, style: Style]>> = {
   removed: [" ", "dim"],
+  unknown: ["┄", "dim"],
   up: ["─", "dim"],
   member: ["─", "info"],
   active: ["━", "good"],

@@ -1,4 +1,5 @@
 import { type HostView, isTerminated, printable } from "../../../core/view/index.js";
+import { isImported } from "../../analysis/incident/index.js";
 import { isPowerUnknown } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import { type Cut, cutsAt, linksOf } from "../links.js";
@@ -33,10 +34,12 @@ function reach(host: HostView, cuts: readonly Cut[], scene: Scene): readonly [st
   const parts: string[] = [];
   if (cut.length > 0) {
     parts.push(`not ${cut.map(printable).join(", ")}`);
-    parts.push(reached.length === 0 ? "no host" : `${reached.length} of ${others.length} hosts`);
+    if (reached.length === 0) parts.push("no host");
+    else if (!isImported(scene.timeline)) parts.push(`${reached.length} of ${others.length} hosts`);
   }
   if (bad.length > 0) parts.push(`badly: ${bad.map(printable).join(", ")}`);
-  if (parts.length === 0) return ["all", "dim"];
+  // Real logs show some broken links, but never that all others work.
+  if (parts.length === 0) return [isImported(scene.timeline) ? "?" : "all", "dim"];
   return [parts.join("; "), cut.length > 0 ? "bad" : "warn"];
 }
 

@@ -77,6 +77,10 @@ function sparkline({ counts, troubles }: PatternRow, cells: number): Span[] {
   const most = max(lines) ?? 0;
   return lines.map((count, i) => {
     if (count === 0) return span("·", "dim");
-    return span(BARS.charAt(Math.ceil((count / most) * BARS.length) - 1), bad[i] ? "warn" : "info");
+    return span(barOf(count, most), bad[i] ? "warn" : "info");
   });
 }
+
+/** @param count - from 1 to `most` */
+export const barOf = (count: number, most: number): string =>
+  BARS.charAt(Math.ceil((count / most) * BARS.length) - 1);

@@ -1,4 +1,4 @@
-import { scaleLinear } from "d3";
+import { bisectLeft, max, range as numbers, pairs, scaleLinear } from "d3";
 import { widthOf } from "../../../core/text/words/index.js";
 import { type Bar, type Lane, type Range, viewOf } from "../../analysis/lanes/index.js";
 import { clockOf } from "../../analysis/timeline/index.js";
@@ -6,6 +6,7 @@ import { startOf, timeTicks } from "../../report/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth } from "../cells.js";
 import { selectedHost } from "../moves.js";
 import { barsIn, cellsOf, troubleOf, write } from "./lane-cells.js";
+import { barOf } from "./patterns.js";
 import { rule, type Scene } from "./scene.js";
 
 const [NAME_MIN, NAME_MAX] = [9, 20];
@@ -51,7 +52,9 @@ function rankedRows(scene: Scene, range: Range): Row[] | null {
 
 /** The rows that the picture needs for all its lanes. */
 export const pictureRows = (scene: Scene): number =>
-  OTHER_ROWS + (rankedRows(scene, rangeOf(scene))?.length ?? 1);
+  OTHER_ROWS + Number(hasErrors(scene)) + (rankedRows(scene, rangeOf(scene))?.length ?? 1);
+
+const hasErrors = ({ ui }: Scene): boolean => Boolean(ui.patterns.errors?.length);
 
 /** The lanes of the log over time, below an axis. The last line has the cursor, the moments of the story and the user's marks. */
 export function pictureLines(scene: Scene, width: number, height: number): Line[] {
@@ -62,8 +65,9 @@ export function pictureLines(scene: Scene, width: number, height: number): Line[
   const pending = findings.awaitsSearch ? "p draws it" : "reading the log";
   if (ranked === null) return [rule(scene, "hosts", "over time", pending, width)];
   const order = findings.lanesOf(ui.problem) ?? [];
+  const showsErrors = hasErrors(scene) && height > OTHER_ROWS + 1;
   const rows = ranked
-    .slice(0, height - OTHER_ROWS)
+    .slice(0, height - OTHER_ROWS - Number(showsErrors))
     .sort((a, b) => order.indexOf(a.lane) - order.indexOf(b.lane));
   const longest = Math.max(NAME_MIN, ...rows.map(({ lane }) => widthOf(lane.name)));
   const gutter = Math.min(longest, NAME_MAX, Math.floor(width / 5));
@@ -96,9 +100,21 @@ export function pictureLines(scene: Scene, width: number, height: number): Line[
       axisCells(scene, range, cellOf, columns),
       isFocused ? "▸" : "─",
     ),
+    ...(showsErrors ? [named("errors", "plain", errorCells(scene, x.invert, columns))] : []),
     ...lanes,
     named(hidden > 0 ? `${hidden} more` : "", "dim", markCells(scene, range, cellOf, columns)),
   ];
+}
+
+/** How many lines of all files report an error or a warning. The cells are centred on their times, as those of the lanes. */
+function errorCells({ ui }: Scene, timeOf: (column: number) => number, columns: number): Span[] {
+  const errors = ui.patterns.errors ?? [];
+  const edges = numbers(columns + 1).map((cell) =>
+    bisectLeft(errors, cell < columns ? timeOf(cell - 0.5) : timeOf(cell) + 1),
+  );
+  const counts = pairs(edges, (before, after) => after - before);
+  const most = max(counts) ?? 0;
+  return counts.map((count) => (count === 0 ? span(" ") : span(barOf(count, most), "warn")));
 }
 
 function axisCells(

@@ -22,7 +22,7 @@ const RESTART_MAX: Micros = 5 * MINUTE;
 const AFTER_START: Micros = 2 * SECOND;
 
 /** In order of time. */
-const absencesOf = cached((timeline: Timeline): readonly Absence[] => {
+export const absencesOf = cached((timeline: Timeline): readonly Absence[] => {
   const starts = [...facts(timeline, ["node.started"])];
   const complaints = [...facts(timeline, ["node.missed"])];
   return [...facts(timeline, ["node.ended"])]

@@ -21,7 +21,7 @@ export function foundText(
   found: NonNullable<CapacityForecast["found"]>,
   prices: PriceList | null,
 ): string {
-  const { command, isCutShort, pools, unmended, untried } = found;
+  const { command, isCutShort, placements, pools, spare, unmended, untried } = found;
   const estimated = pools.flatMap(({ after }) =>
     after.type.isEstimated && countOf(after) > 0
       ? `pods may use ${nodeSizeText(after.type.size, forecast.resources)} of a ${after.type.name}, and their images run on it`
@@ -38,6 +38,7 @@ export function foundText(
     ...pools.map((pool): Row => ["pool", poolText(pool, forecast)]),
     ...rowsOf("checked", [
       `${eventsOf(forecast).join(", ")}; without new nodes from an autoscaler`,
+      `room in ${placements} other placements of the pods${spare > 0 ? `, which adds ${costText(spare, prices)}` : ""}`,
     ]),
     ...rowsOf("no help", [
       unmended.length > 0 &&

@@ -12,7 +12,7 @@ import { commandLine } from "../../terminal/invocation.js";
 
 type Row = readonly [label: string, text: string];
 
-/** Up to this size, the search takes about a second. It counts work and not time, so that each machine gives the same answer. */
+/** Up to this size, the search takes a few seconds. It counts work and not time, so that each machine gives the same answer. */
 const SEARCHED = { hosts: 20, pods: 200 } as const;
 
 /**

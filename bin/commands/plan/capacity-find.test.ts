@@ -186,6 +186,31 @@ test("the node of a pod that cannot leave is the last to go", async () => {
   expect(resize?.removed).toEqual(["n2", "n3", "n4"]);
 });
 
+test("nodes are added for a large pod that has room only until the next deploy", async () => {
+  const small = pods("api", [2, 2, 2, 2, 3, 3, 3, 3], {}, requesting(1, 1));
+  const answer = await find("--down 0", nodesIn("aaaa"), web([1]), small);
+  expect([nodesOf(answer), answer.found.spare, answer.code]).toEqual([["6 small"], 8, 0]);
+});
+
+test("the answer is unknown if a deploy leaves a pod no room on twice the nodes", async () => {
+  const small = pods("api", Array(30).fill(2), {}, requesting(0.1, 0.1));
+  const large = pods("big", [1], {}, requesting(4, 1));
+  const answer = await find("--down 0", nodesIn("aaa"), large, small);
+  expect([nodesOf(answer), answer.code]).toEqual([["3 small"], 3]);
+  expect(answer.doubts).toEqual([expect.stringContaining("after a deploy")]);
+});
+
+test("a host is added if the count holds only when the emptiest hosts go", async () => {
+  // If the empty hosts go, one stays empty for the large pod. Otherwise the small pods may take half of each.
+  const table = "name,cpu,host\nbig,4,a\np,2,b\nq,2,b\nr,2,c\ns,2,c";
+  writeFileSync(join(folder, "placed.csv"), table);
+  const { text } = await plan(
+    `capacity --find nodes --down 0 --packing random --json --workload ${join(folder, "placed.csv")}`,
+    { "a.csv": "name,cpu\na,4\nb,4\nc,4\nd,4\ne,4\nf,4\ng,4\nh,4" },
+  );
+  expect(JSON.parse(text).found).toMatchObject({ cost: { after: 20 }, spare: 4 });
+});
+
 test("members of etcd and zones are kept", async () => {
   const members = nodesIn("aaaaa", { "node-role.kubernetes.io/control-plane": "" });
   expect(nodesOf(await find("", members, web([1])))).toEqual(["5 small"]);

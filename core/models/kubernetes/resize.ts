@@ -15,6 +15,7 @@ import {
 } from "./objects.js";
 import { ownerOf, replacingOf } from "./owners.js";
 import { copyOf, ZONE } from "./pools.js";
+import { redeploy } from "./redeploy.js";
 import { isHealthy } from "./replica-index.js";
 import { overflowsBy } from "./usage.js";
 
@@ -39,13 +40,21 @@ interface Resized {
   readonly overflows: readonly string[];
 }
 
-/** The cluster after some nodes were added and all but `kept` deleted. Budgets aren't asked, and no pool grows by itself. */
+/** A search asks about one snapshot many times. These clusters are only read. */
+const indexed = new WeakMap<Snapshot, Cluster>();
+
+/**
+ * The cluster after some nodes were added and all but `kept` deleted. Budgets aren't asked, and no pool grows by itself.
+ *
+ * @param deploySeed - with it, all workloads are then deployed again. See `redeploy`
+ */
 export function withOtherNodes(
   snapshot: Snapshot,
   kept: readonly number[],
   added: readonly NewNode[],
+  deploySeed?: number,
 ): Resized {
-  const before = new Cluster(snapshot);
+  const before = indexed.getOrInsertComputed(snapshot, () => new Cluster(snapshot));
   const numbers = new Map(kept.map((node, i) => [node, i]));
   const gone: string[] = [];
   const pods = snapshot.pods.flatMap((pod): Pod[] => {
@@ -87,6 +96,7 @@ export function withOtherNodes(
     if (event === "preempted" && isOrphan(cluster.pod(id))) gone.push(cluster.pod(id).name);
   };
   plane.settle();
+  if (deploySeed !== undefined) redeploy(cluster, deploySeed);
   const left = cluster.pods.filter(({ phase }) => phase !== "Gone");
   const moved = left.filter(({ generation }) => generation > 0);
   const down = [...moved, ...left.filter(({ awaitsDisk }) => awaitsDisk)].flatMap((pod) => {

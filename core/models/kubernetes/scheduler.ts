@@ -80,10 +80,13 @@ function chooseByScores(
     if (fit.passes(node)) nodes.push(node);
   }
   if (nodes.length < 2) return nodes[0] ?? null;
-  const scores = scoresOf(cluster, pod, nodes).map((score) =>
-    noise === 0 ? score : score + (noise * nextBelow(random, 1_000)) / 1_000,
-  );
-  return nodes[scores.indexOf(Math.max(...scores))] as number;
+  const scores = scoresOf(cluster, pod, nodes);
+  let best = 0;
+  for (let i = 0; i < scores.length; i++) {
+    if (noise > 0) scores[i] = (scores[i] as number) + (noise * nextBelow(random, 1_000)) / 1_000;
+    if ((scores[i] as number) > (scores[best] as number)) best = i;
+  }
+  return nodes[best] as number;
 }
 
 /** The count of pods stands in for the default requests with which the scheduler scores pods that have none. */

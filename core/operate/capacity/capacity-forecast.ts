@@ -4,6 +4,7 @@ import { askedSpec, fitsOf } from "./fit.js";
 import {
   type CapacityForecast,
   type CapacityQuestion,
+  type Depth,
   type HostUse,
   PACKINGS,
   type Stranded,
@@ -25,13 +26,14 @@ import { strandedAmounts } from "./stranded.js";
 export function capacityForecast(
   inventory: Inventory,
   question: CapacityQuestion,
+  depth: Depth = "all",
 ): CapacityForecast {
   const { asked, cluster, forecast } = atRest(inventory, question);
   return withLimits(cluster, question, {
     ...forecast,
-    losses: question.lose.map((domain) => lossesOf(cluster, domain, asked)),
-    rolling: question.down === null ? null : rollingUpdate(cluster, question.down),
-    fewest: fewestHosts(cluster),
+    losses: question.lose.map((domain) => lossesOf(cluster, domain, asked, depth === "room")),
+    rolling: question.down === null ? null : rollingUpdate(cluster, question.down, depth),
+    fewest: depth === "all" ? fewestHosts(cluster) : forecast.fewest,
   });
 }
 

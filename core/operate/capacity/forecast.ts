@@ -15,6 +15,14 @@ export type Packing = keyof typeof PACKINGS;
 
 export type Domain = "host" | "rack" | "zone";
 
+/**
+ * How much of a forecast is computed. Searches need only some of it.
+ *
+ * - `verdict`: `fewest` counts all hosts, and `rolling.most` ends at the size that is asked for
+ * - `room`: the same, and of the unlikely courses only those in which a drained pod may lack room
+ */
+export type Depth = "all" | "verdict" | "room";
+
 /** What `orrery plan capacity` is asked. */
 export interface CapacityQuestion {
   /** Size of a pod, by resource in its smallest unit: how many more fit? */
@@ -36,6 +44,8 @@ export interface CapacityQuestion {
     readonly size: Readonly<Record<string, number>>;
     readonly like?: readonly number[];
   }[];
+  /** With it, all workloads of a Kubernetes cluster are deployed again after these changes, in the order that this seed draws. */
+  readonly deploySeed?: number;
   readonly limits?: readonly CapacityLimit[];
 }
 

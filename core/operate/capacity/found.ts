@@ -63,6 +63,10 @@ export interface FoundNodes {
     /** The cost of the nodes that were found. */
     readonly after: number;
   };
+  /** So many other placements of the pods were tried in a row, and needed no more nodes. */
+  readonly placements: number;
+  /** The part of `cost.after` that was added for other placements. */
+  readonly spare: number;
   /** The properties that are broken or open with ample nodes too. The nodes that were found add no harm to them. */
   readonly unmended: readonly string[];
   /** The types among the prices that no pool could take. */

@@ -6,13 +6,20 @@ export interface Kind {
   readonly rules: PlacementRules;
 }
 
+/** Many pods share these objects, and a search sees them again in each trial. */
+const texts = new WeakMap<object, string>();
+const textOf = (value: object): string => texts.getOrInsertComputed(value, JSON.stringify);
+
 /** Finds the kinds of pods. */
 export class Kinds {
-  readonly #byId = new Map<string, Kind>();
+  readonly #byRules = new Map<string, Map<string, Kind>>();
 
   of({ requests, rules }: Kind): Kind {
-    const id = `${requests.join()} ${isFree(rules) ? "" : JSON.stringify(rules)}`;
-    return this.#byId.getOrInsert(id, { requests, rules });
+    const bySize = this.#byRules.getOrInsertComputed(
+      isFree(rules) ? "" : textOf(rules),
+      () => new Map(),
+    );
+    return bySize.getOrInsert(textOf(requests), { requests, rules });
   }
 }
 

@@ -59,8 +59,15 @@ export function spellingDoubts(
 }
 
 /** What happens if any one host, rack or zone is lost: the others have to take its pods. */
-export function lossesOf(cluster: Cluster, domain: Domain, asked?: Asked): DomainLosses {
-  const losses = [...eachLoss(cluster, domain, [...cluster.inventory.hosts.keys()], { asked })];
+export function lossesOf(
+  cluster: Cluster,
+  domain: Domain,
+  asked?: Asked,
+  isLikelyOnly = false,
+): DomainLosses {
+  const losses = [
+    ...eachLoss(cluster, domain, [...cluster.inventory.hosts.keys()], { asked, isLikelyOnly }),
+  ];
   losses.sort((a, b) => GRAVITY.reduce((order, of) => order || of(b) - of(a), 0));
   return withDomain(cluster.inventory, domain, losses);
 }

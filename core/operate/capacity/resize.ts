@@ -21,9 +21,9 @@ export function resized(
   before: Inventory,
   question: CapacityQuestion,
 ): { readonly inventory: Inventory; readonly resize?: Resize } {
-  const { add = [], without = [] } = question;
+  const { add = [], deploySeed, without = [] } = question;
   const isSame = without.length === 0 && add.every(({ count }) => count === 0);
-  return isSame ? { inventory: before } : rescheduled(before, question);
+  return isSame && deploySeed === undefined ? { inventory: before } : rescheduled(before, question);
 }
 
 /** The same, but in Kubernetes the pods that wait get their places even if no host changes. */
@@ -41,7 +41,7 @@ export function rescheduled(
   const { inventory, ...moves } =
     before.kubernetes === undefined
       ? byPacking(before, hosts, kept, added, question)
-      : byScheduler(before, hosts, kept, added, before.kubernetes);
+      : byScheduler(before, hosts, kept, added, before.kubernetes, question.deploySeed);
   const nameAt = (host: number): string => before.hosts[host]?.name ?? "";
   const hasMember = (all: readonly InventoryHost[]): boolean =>
     all.some(({ isMember }) => isMember);
@@ -149,6 +149,7 @@ function byScheduler(
   kept: readonly number[],
   added: readonly NewHost[],
   kubernetes: Snapshot,
+  deploySeed: number | undefined,
 ): Moves {
   const { resources } = before;
   const nodes = added.map(({ host, like, size }) => {
@@ -160,16 +161,23 @@ function byScheduler(
     const hasStaticPods = !before.hosts[like]?.isMember;
     return { name: host.name, like, allocatable: Object.fromEntries(amounts), hasStaticPods };
   });
-  const { down, gone, moved, overflows, snapshot } = withOtherNodes(kubernetes, kept, nodes);
+  const { down, gone, moved, overflows, snapshot } = withOtherNodes(
+    kubernetes,
+    kept,
+    nodes,
+    deploySeed,
+  );
   const left = new Set(snapshot.nodes.map(({ name }) => name));
   const lostVolumes = (kubernetes.volumes ?? []).flatMap(({ name, replicas }) => {
     const healthy = replicas.filter(isHealthy);
     return healthy.length > 0 && !healthy.some(({ node }) => left.has(node)) ? name : [];
   });
   const rows = new Map(before.pods.map((pod) => [pod.name, pod]));
+  const sizes = new Map<object, Pod["requests"]>();
   const pods = snapshot.pods.filter(isLive).map(({ name, node, requests }): Pod => {
     const row = rows.get(name) ?? { name, isBound: true, budgets: [], rules: NO_RULES };
-    return { ...row, host: node, requests: amountsOf(resources, requests) };
+    const size = sizes.getOrInsertComputed(requests, () => amountsOf(resources, requests));
+    return { ...row, host: node, requests: size };
   });
   // A new node lacks the taints that tell the state of its model.
   const tainted = hosts.map((host, i) =>

@@ -1,12 +1,12 @@
 import { drainForecast, KUBECTL_DRAIN, type Snapshot } from "../../models/kubernetes/index.js";
 import type { Cluster } from "./cluster.js";
-import type { Batch, Rolling } from "./forecast.js";
+import type { Batch, Depth, Rolling } from "./forecast.js";
 import { sizedHosts } from "./groups.js";
 import type { KubernetesPlaces } from "./kubernetes.js";
 import { membersUp } from "./members.js";
 
 /** How many hosts a rolling update may take at once, if it goes through the hosts in the order of the inventory. */
-export function rollingUpdate(cluster: Cluster, asked: number): Rolling {
+export function rollingUpdate(cluster: Cluster, asked: number, depth: Depth = "all"): Rolling {
   const { kubernetes } = cluster.inventory;
   const sized = sizedHosts(cluster.inventory);
   const size = Math.min(asked, sized.length);
@@ -14,7 +14,7 @@ export function rollingUpdate(cluster: Cluster, asked: number): Rolling {
     asked,
     ...(kubernetes === undefined || cluster.kubernetes === null
       ? byPacking(cluster, sized, size)
-      : byDrains(cluster, cluster.kubernetes, kubernetes, sized, size)),
+      : byDrains(cluster, cluster.kubernetes, kubernetes, sized, size, depth)),
     members: membersOf(cluster),
   };
 }
@@ -73,6 +73,7 @@ function byDrains(
   snapshot: Snapshot,
   hosts: readonly number[],
   size: number,
+  depth: Depth,
 ): Answer {
   const update = (batch: readonly number[]): Batch =>
     places.update(batch, { ...UPDATE_DRAIN, force: true });
@@ -94,7 +95,10 @@ function byDrains(
     );
   const ready = hosts.filter((host) => snapshot.nodes[host]?.isReady).length;
   // The likely course is much cheaper than the forecast with its other tries, and mostly gives the same size.
-  const likely = mostAtOnce(Math.min(others.length, ready - 1), isHarmless);
+  const likely = mostAtOnce(
+    Math.min(others.length, ready - 1, depth === "all" ? hosts.length : size),
+    isHarmless,
+  );
   const most = neverHangs(likely)
     ? likely
     : mostAtOnce(likely - 1, (each) => isHarmless(each) && neverHangs(each));
@@ -105,7 +109,7 @@ function byDrains(
     harmful.length > 0 ? harmful : asked,
     ({ unplaced }) => unplaced.pods.length,
   );
-  const { doubts = [], ...drains } = drainsOf(snapshot, lists);
+  const { doubts = [], ...drains } = drainsOf(snapshot, lists, depth);
   const limit = harmful.length > 0 ? size - 1 : most;
   return {
     most: needed.length > 0 ? 0 : Math.min(most, limit),
@@ -125,10 +129,13 @@ const UPDATE_DRAIN = { ...KUBECTL_DRAIN, deleteEmptyDirData: true };
 function drainsOf(
   snapshot: Snapshot,
   batches: readonly (readonly number[])[],
+  depth: Depth,
 ): Pick<Rolling, "blocked" | "drains" | "doubts"> {
   const lists = new Map(batches.map((batch) => [batch.toSorted().join(), batch]));
   for (const node of snapshot.nodes.keys()) lists.set(String(node), [node]);
-  const all = drainForecast(snapshot, [...lists.values()], UPDATE_DRAIN).drains;
+  // Most tries of a drain only ask whether a budget blocks it.
+  const options = { ...UPDATE_DRAIN, disableEviction: depth === "room" };
+  const all = drainForecast(snapshot, [...lists.values()], options).drains;
   const stuck = all.filter(({ verdict }) => verdict !== "drains");
   const singles = stuck.filter(({ nodes }) => nodes.length === 1);
   const named = new Set(singles.flatMap(({ nodes }) => nodes));

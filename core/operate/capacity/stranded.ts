@@ -9,12 +9,12 @@ export function strandedAmounts(space: Space, pods: readonly Kind[]): number[][]
   const users = space.resources.map((_, i) =>
     typical.reduce((sum, { count, kind }) => sum + ((kind.requests[i] ?? 0) > 0 ? count : 0), 0),
   );
+  const accepting = typical.map(({ kind }) => space.accepting(kind.rules));
   return space.hosts.map((host, number) => {
     const stranded = space.resources.map(() => 0);
     if (host.capacity === null) return stranded;
-    for (const { count, kind } of typical) {
-      const fits =
-        space.accepting(kind.rules)[number] === 1 && space.hasRoom(number, kind.requests);
+    for (const [at, { count, kind }] of typical.entries()) {
+      const fits = accepting[at]?.[number] === 1 && space.hasRoom(number, kind.requests);
       kind.requests.forEach((request, i) => {
         if (request <= 0) return;
         const free = Math.max(0, space.freeOf(number, i));

@@ -52,7 +52,9 @@ export function compareWithExhaustive(cluster: GeneratedCluster): Comparison {
     (each) => capacityProperties(each, inventory),
     prices,
   );
-  const limit = found.cost.after - ROUNDING;
+  // This search knows only one placement of the pods.
+  const cost = found.cost.after - found.spare;
+  const limit = cost - ROUNDING;
   const cheaper = pools
     .map((pool, i) =>
       [
@@ -69,8 +71,8 @@ export function compareWithExhaustive(cluster: GeneratedCluster): Comparison {
   });
   return {
     holds: passes(inventory, question),
-    found: found.cost.after,
-    cheapest: best?.cost ?? found.cost.after,
+    found: cost,
+    cheapest: best?.cost ?? cost,
   };
 }
 

@@ -15,7 +15,7 @@ export interface Ample {
 }
 
 /** Twice the nodes are enough for the loss of one of two zones. Two more make room for rules such as one replica on each node. */
-const doubled = ({ nodes, type }: PoolNodes): PoolNodes => ({
+export const doubled = ({ nodes, type }: PoolNodes): PoolNodes => ({
   type,
   nodes: nodes.map((count) => 2 * count + 2),
 });
@@ -63,7 +63,8 @@ function largerPlans(
   return plans;
 }
 
-const unplacedIn = ({ losses, rolling, waiting }: CapacityForecast): Unplaced[] => [
+/** The pods without a place at rest, in each loss and in the worst batch. */
+export const unplacedIn = ({ losses, rolling, waiting }: CapacityForecast): Unplaced[] => [
   waiting,
   ...losses.flatMap((domain) => domain.losses.map(({ unplaced }) => unplaced)),
   ...(rolling === null ? [] : [rolling.worst.unplaced]),

@@ -1,13 +1,15 @@
+import { capacityForecast } from "../capacity-forecast.js";
 import type { CapacityForecast, CapacityQuestion } from "../forecast.js";
 import type { FoundNodes, PoolNodes, Price } from "../found.js";
 import type { Inventory } from "../inventory.js";
 import { roomTest } from "./alternatives.js";
-import { amplePlan } from "./ample.js";
+import { type Ample, amplePlan } from "./ample.js";
 import { isWithin } from "./harms.js";
 import { typesOf } from "./node-types.js";
 import { costOf, type Plan, type TypedPool, todayOf } from "./plan.js";
 import { poolsOf } from "./pools.js";
 import { Search } from "./search.js";
+import { addSpareNodes, type Spared } from "./spare.js";
 import { type Judge, Trials } from "./trials.js";
 
 /** The nodes that were found, and the evidence for them. */
@@ -45,8 +47,23 @@ export function findNodes(
   const types = typesOf(inventory, untyped, prices);
   const pools = untyped.map((pool, i): TypedPool => ({ ...pool, types: types[i] ?? [] }));
   const trials = new Trials(inventory, question, pools, judge);
-  const { isComplete, plan } = cheapestPlan(inventory, question, pools, trials);
-  const { forecast } = trials.whole(plan);
+  const ample = amplePlan(pools, trials);
+  const spared = (start: Plan): Spared =>
+    addSpareNodes(inventory, pools, trials, start, ample.harms);
+  const { isComplete, plan: least } = cheapestPlan(
+    inventory,
+    question,
+    pools,
+    trials,
+    ample,
+    spared,
+  );
+  const { cramped, placements, plan: roomy } = spared(least);
+  // More nodes are not always better for the scheduler.
+  const plan =
+    [roomy, ...grownPlans(roomy, ample.plan)].find((each) => isSure(each, trials, ample)) ??
+    ample.plan;
+  const forecast = capacityForecast(inventory, trials.questionFor(plan));
   const offered = new Set(types.flat().map(({ name }) => name?.toLowerCase()));
   const found: FoundNodes = {
     pools: pools.map((pool, i) => ({
@@ -56,12 +73,32 @@ export function findNodes(
       after: plan[i] as PoolNodes,
     })),
     cost: { before: costOf(pools.map(todayOf)) / 1e6, after: costOf(plan) / 1e6 },
+    placements,
+    spare: (costOf(plan) - costOf(least)) / 1e6,
     unmended: judge(forecast).flatMap(({ name, state }) => (state === "held" ? [] : name)),
     untried: (prices ?? []).flatMap(({ type }) => (offered.has(type.toLowerCase()) ? [] : type)),
     trials: trials.count,
     ...(!isComplete && { isCutShort: true }),
   };
-  return { found, question: trials.questionFor(plan), forecast };
+  const doubts = [
+    ...(forecast.doubts ?? []),
+    ...cramped.map((pool) => crampedDoubt(pools[pool]?.name)),
+  ];
+  return {
+    found,
+    question: trials.questionFor(plan),
+    forecast: { ...forecast, ...(doubts.length > 0 && { doubts }) },
+  };
+}
+
+const crampedDoubt = (pool?: string | null): string =>
+  `after a deploy, pods${pool ? ` of the pool ${pool}` : ""} may lack room even on twice as many nodes`;
+
+/** Whether the whole forecast has no harm beyond that of ample nodes. */
+function isSure(plan: Plan, trials: Trials, ample: Ample): boolean {
+  const { harms } = trials.whole(plan);
+  // The whole forecast of ample nodes is the dearest of all, and seldom needed.
+  return isWithin(harms, ample.harms) || isWithin(harms, trials.whole(ample.plan).harms);
 }
 
 /** Searches on the likely course, which is fast. Only the whole forecast decides, so its further harm makes the plan grow again. */
@@ -70,23 +107,22 @@ function cheapestPlan(
   question: CapacityQuestion,
   pools: readonly TypedPool[],
   trials: Trials,
+  ample: Ample,
+  spared: (plan: Plan) => Spared,
 ): { readonly plan: Plan; readonly isComplete: boolean } {
-  const ample = amplePlan(pools, trials);
+  const isLarge = inventory.pods.length > RETRADED_PODS_MAX;
   const tradesMax = Math.max(
     TRADE_TRIALS_MIN,
     TRADE_WORK_MAX / Math.max(100, inventory.pods.length),
   );
   const isLikely = (plan: Plan, affected: Iterable<number>): boolean =>
     trials.isLikelyWithin(plan, ample.harms, affected);
-  const isSure = (plan: Plan): boolean => {
-    const { harms } = trials.whole(plan);
-    // The whole forecast of ample nodes is the dearest of all, and seldom needed.
-    return isWithin(harms, ample.harms) || isWithin(harms, trials.whole(ample.plan).harms);
-  };
   const improve = (search: Search, trialsMax: number): boolean => {
     search.shrink();
     const end = trials.count + trialsMax;
     const isComplete = search.trade(() => trials.count < end);
+    // In a large cluster, lists mostly find lucky placements, whose gain the spare nodes take back.
+    if (isLarge) return isComplete;
     search.tryAlternatives(
       () => end - trials.count,
       (some) => roomTest(inventory, question, some),
@@ -97,13 +133,15 @@ function cheapestPlan(
   const quick = new Search(pools, ample.plan, isLikely);
   quick.approach();
   const isComplete = improve(quick, tradesMax);
-  if (isSure(quick.plan)) return { plan: quick.plan, isComplete };
+  // Spare nodes mostly mend that harm too, which saves a large cluster the second search.
+  if (isSure(isLarge ? spared(quick.plan).plan : quick.plan, trials, ample))
+    return { plan: quick.plan, isComplete };
   const holds = (plan: Plan, affected: Iterable<number>): boolean =>
-    isLikely(plan, affected) && isSure(plan);
+    isLikely(plan, affected) && isSure(plan, trials, ample);
   const start = [...grownPlans(quick.plan, ample.plan)].find((plan) => holds(plan, pools.keys()));
   const careful = new Search(pools, start ?? ample.plan, holds);
   if (start === undefined) careful.approach();
-  if (inventory.pods.length > RETRADED_PODS_MAX) {
+  if (isLarge) {
     careful.shrink();
     return { plan: careful.plan, isComplete: false };
   }

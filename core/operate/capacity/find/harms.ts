@@ -110,6 +110,8 @@ const BEHIND: Readonly<Record<string, (forecast: CapacityForecast) => Harm[]>> =
   },
 };
 
+export const HOST_IN_DOUBT = "a host in doubt";
+
 /** A doubt about a pod is known by its text. The node whose memory overflows differs from one plan to the next. */
 function doubtsOf({ hosts, losses, resize, rolling }: CapacityForecast): string[] {
   const doubts = [
@@ -119,5 +121,5 @@ function doubtsOf({ hosts, losses, resize, rolling }: CapacityForecast): string[
   ];
   const isOfHost = (doubt: string): boolean =>
     hosts.some(({ name }) => doubt.startsWith(`${name}: `));
-  return doubts.map((doubt) => (isOfHost(doubt) ? "a host in doubt" : doubt));
+  return doubts.map((doubt) => (isOfHost(doubt) ? HOST_IN_DOUBT : doubt));
 }

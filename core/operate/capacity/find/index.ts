@@ -11,4 +11,5 @@ export { batchesOf, type Harms, harmsOf, isWithin } from "./harms.js";
 export { typesOf, unpricedTypes } from "./node-types.js";
 export { costOf, sum, type TypedPool, todayOf } from "./plan.js";
 export { hostAt, type Pool, poolsOf } from "./pools.js";
+export { STEP } from "./spare.js";
 export { type Judge, judgePart, Trials } from "./trials.js";

@@ -1,3 +1,4 @@
+import { type Generator, permutation } from "../../../kernel/index.js";
 import type { CapacityQuestion } from "../forecast.js";
 import type { NodeType, PoolNodes } from "../found.js";
 import type { Pool } from "./pools.js";
@@ -46,19 +47,27 @@ export function keepsShape(pools: readonly TypedPool[], plan: Plan): boolean {
   return zones.size === 0;
 }
 
-/** The hosts to remove and to add. */
+/**
+ * The hosts to remove and to add.
+ *
+ * @param random - draws the hosts that go. Without it, those with the fewest pods go
+ */
 export function changeOf(
   pools: readonly TypedPool[],
   plan: Plan,
+  random?: Generator,
 ): Required<Pick<CapacityQuestion, "without" | "add">> {
   const without: number[] = [];
   const add = pools.flatMap(({ parts, types }, i) => {
     const { nodes, type } = plan[i] as PoolNodes;
     const isOwnType = type === types[0];
-    return parts.flatMap(({ hosts, models }, part) => {
+    return parts.flatMap(({ hosts, loose, models }, part) => {
       const wanted = nodes[part] ?? 0;
       const kept = isOwnType ? Math.min(wanted, hosts.length) : 0;
-      without.push(...hosts.slice(kept));
+      const order = random ? permutation(random, loose.length) : [...loose.keys()];
+      without.push(
+        ...hosts.slice(kept).map((host) => loose[order[loose.indexOf(host)] ?? -1] ?? host),
+      );
       return wanted > kept
         ? { count: wanted - kept, size: isOwnType ? {} : type.size, like: models }
         : [];

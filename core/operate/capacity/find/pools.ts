@@ -20,6 +20,8 @@ export interface Part {
   readonly zone: string | null;
   /** Those that should stay come first. */
   readonly hosts: readonly number[];
+  /** The hosts in service whose pods can all leave. Any of them could be removed in place of another. */
+  readonly loose: readonly number[];
   /** The hosts that new ones are copies of: one in each rack. */
   readonly models: readonly number[];
 }
@@ -72,7 +74,8 @@ export function poolsOf(inventory: Inventory, question: CapacityQuestion): Pool[
     return name !== null && isZonal.get(name) ? withoutZone(name, zoneOf(host)) : name;
   };
   const groups = groupsOf(sized, (host) => JSON.stringify([stemOf(host), kindOf(inventory, host)]));
-  const toStayFirst = stayingOrder(inventory, question);
+  const anchored = anchoredHosts(inventory, question);
+  const toStayFirst = stayingOrder(inventory, anchored);
   const reaches = reachesOf(inventory, groups, question);
   return groups.map((hosts, pool): Pool => {
     const parts = groupsOf(hosts, (host) => JSON.stringify([zoneOf(host), names[host]])).map(
@@ -83,7 +86,10 @@ export function poolsOf(inventory: Inventory, question: CapacityQuestion): Pool[
           (some) =>
             (some.find((host) => isInService(hostAt(inventory, host))) ?? some[0]) as number,
         );
-        return { zone: zoneOf(all[0] as number), hosts: ordered, models };
+        const loose = ordered.filter(
+          (host) => !anchored.has(host) && isInService(hostAt(inventory, host)),
+        );
+        return { zone: zoneOf(all[0] as number), hosts: ordered, loose, models };
       },
     );
     const model = parts[0]?.models[0] as number;
@@ -128,9 +134,8 @@ function kindOf(inventory: Inventory, host: number): unknown {
 /** Compares hosts: first those with a pod that cannot leave, then those in service, then those with most pods. */
 function stayingOrder(
   inventory: Inventory,
-  question: CapacityQuestion,
+  anchored: ReadonlySet<number | null>,
 ): (a: number, b: number) => number {
-  const anchored = anchoredHosts(inventory, question);
   const podsOn = groupBy(inventory.pods, ({ host }) => String(host));
   const measures: readonly ((host: number) => number)[] = [
     (host) => Number(anchored.has(host)),

@@ -1,4 +1,4 @@
-import type { JudgedProperty } from "../../../kernel/index.js";
+import { createGenerator, type JudgedProperty } from "../../../kernel/index.js";
 import { capacityForecast, forecastParts } from "../capacity-forecast.js";
 import type { Cluster } from "../cluster.js";
 import type { CapacityForecast, CapacityQuestion } from "../forecast.js";
@@ -43,17 +43,22 @@ export class Trials {
     this.#judge = judge;
   }
 
-  questionFor(plan: Plan): CapacityQuestion {
-    return { ...this.#question, ...changeOf(this.#pools, plan) };
+  /** @param placement - a seed. With it other hosts go, and mostly all workloads are then deployed again */
+  questionFor(plan: Plan, placement?: number): CapacityQuestion {
+    if (placement === undefined) return { ...this.#question, ...changeOf(this.#pools, plan) };
+    const change = changeOf(this.#pools, plan, createGenerator(placement, "packing"));
+    const isDeployed = placement % 3 > 0 || change.without.length === 0;
+    return { ...this.#question, ...change, ...(isDeployed && { deploySeed: placement }) };
   }
 
-  /** The forecast that the command would give for a plan. */
-  whole(plan: Plan): Tried {
-    const key = keyOf(plan);
+  /** The forecast with the verdict that the command would give for a plan. For another placement, it only looks for room. */
+  whole(plan: Plan, placement?: number): Tried {
+    const key = `${keyOf(plan)} ${placement}`;
     let tried = this.#whole.get(key);
     if (tried === undefined) {
       this.count++;
-      const forecast = capacityForecast(this.#inventory, this.questionFor(plan));
+      const depth = placement === undefined ? "verdict" : "room";
+      const forecast = capacityForecast(this.#inventory, this.questionFor(plan, placement), depth);
       tried = { forecast, harms: harmsOf(forecast, this.#judge(forecast)) };
       this.#whole.set(key, tried);
     }

@@ -1,6 +1,8 @@
 import { poolDoubt } from "../../../models/kubernetes/index.js";
+import { STEP } from "../find/index.js";
 import type { Inventory } from "../inventory.js";
 import type { GrowthFinding } from "../timeline.js";
+import { countEach } from "../typical.js";
 import type { Replica } from "./demand.js";
 import { grown } from "./replicas.js";
 import { type Shortage, type Standard, shortagesOf } from "./shortages.js";
@@ -58,6 +60,7 @@ export class Course {
       const more = this.#supply.hostsFor(shortages, [...this.added, ...added], mayAdd);
       if (more.length > 0 && purchases++ < PURCHASES_MAX) {
         added.push(...more);
+        if (this.#buys && purchases > 1) added.push(...this.#roundedUp(more));
         continue;
       }
       for (const { pods, property } of shortages) {
@@ -67,6 +70,14 @@ export class Course {
       added = added.filter(isGrowing);
       purchases = 0;
     }
+  }
+
+  /** The further hosts that make a purchase a step of some size. One host at a time would take a large pool dozens of looks. */
+  #roundedUp(more: readonly Site[]): Site[] {
+    return [...countEach(more)].flatMap(([site, count]) => {
+      const size = site.hosts.length + this.added.filter((each) => each === site).length;
+      return Array<Site>(Math.max(0, Math.floor(size * STEP) - count)).fill(site);
+    });
   }
 
   /** The shortages of the first look that finds any in a pool that still grows, and the harms that no pool could mend. */

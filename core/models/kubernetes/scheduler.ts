@@ -69,16 +69,10 @@ function chooseByScores(
   noise: number,
   random: Generator,
 ): number | null {
-  const { candidates } = fit;
   const { nodes: wishes = [], pods = [] } = pod.spec.preferences ?? {};
   const isChoosy = wishes.length > 0 || pods.some(({ weight }) => weight > 0);
   const wanted = isChoosy ? SCORED : SCORED_ALIKE;
-  const start = nextBelow(random, candidates.length);
-  const nodes: number[] = [];
-  for (let seen = 0; seen < candidates.length && nodes.length < wanted; seen++) {
-    const node = candidates[(start + seen) % candidates.length] as number;
-    if (fit.passes(node)) nodes.push(node);
-  }
+  const nodes = fit.firstPassing(nextBelow(random, fit.candidates.length), wanted);
   if (nodes.length < 2) return nodes[0] ?? null;
   const scores = scoresOf(cluster, pod, nodes);
   let best = 0;

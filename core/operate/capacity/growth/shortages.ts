@@ -25,7 +25,7 @@ export interface Standard {
   readonly waiting: ReadonlySet<string>;
 }
 
-/** So many hosts of each pool and zone are lost and drained in the quick look. */
+/** So many hosts of each pool and zone are lost and drained in the quick look, by each measure. */
 const FULLEST = 2;
 
 /**
@@ -47,12 +47,21 @@ export function* shortagesOf(inventory: Inventory, standard: Standard): Generato
 /** Pods that wait at rest would break this property in every part. */
 const isAboutEvent = ({ name }: JudgedProperty): boolean => name !== "pending";
 
-function fullestHosts({ inventory, podsOn }: Cluster): number[] {
+/** Those with the most pods, and those with the largest pod by each resource, which is the first to find no gap. */
+function fullestHosts(cluster: Cluster): number[] {
+  const { inventory, podsOn } = cluster;
   const keyOf = (host: number): string =>
     JSON.stringify([poolName(inventory, host), inventory.hosts[host]?.zone]);
-  return groupsOf(sizedHosts(inventory), keyOf).flatMap((hosts) =>
-    hosts.sort((a, b) => (podsOn[b]?.length ?? 0) - (podsOn[a]?.length ?? 0)).slice(0, FULLEST),
+  const largest = inventory.resources.map((_, i) =>
+    podsOn.map((pods) => Math.max(0, ...pods.map((pod) => cluster.kindOf(pod).requests[i] ?? 0))),
   );
+  const loads = [podsOn.map(({ length }) => length), ...largest];
+  const fullest = groupsOf(sizedHosts(inventory), keyOf).flatMap((hosts) =>
+    loads.flatMap((load) =>
+      hosts.toSorted((a, b) => (load[b] ?? 0) - (load[a] ?? 0)).slice(0, FULLEST),
+    ),
+  );
+  return [...new Set(fullest)];
 }
 
 /** The ordinary judge takes pods that wait at rest for a matter of today, and excuses them if there is an autoscaler. */

@@ -38,10 +38,15 @@ const refusers = new WeakMap<Rules, (Node | null)[]>();
 const byTolerations = new WeakMap<Cluster, Map<string, (Node | null)[]>>();
 
 /** By their numbers, the nodes that are known to be closed to pods with these tolerations. A node that has changed is another object. */
-function refusersOf(cluster: Cluster, { spec }: Rules): (Node | null)[] {
-  return byTolerations
-    .getOrInsertComputed(cluster, () => new Map())
-    .getOrInsertComputed(JSON.stringify(spec.tolerations), () => cluster.nodes.map(() => null));
+function refusersOf(cluster: Cluster, rules: Rules): (Node | null)[] {
+  const own = refusers.get(rules);
+  if (own !== undefined) return own;
+  const known = byTolerations.get(cluster) ?? new Map<string, (Node | null)[]>();
+  const key = JSON.stringify(rules.spec.tolerations);
+  const nodes = known.get(key) ?? cluster.nodes.map(() => null);
+  byTolerations.set(cluster, known.set(key, nodes));
+  refusers.set(rules, nodes);
+  return nodes;
 }
 
 /** Decides where one pod fits. It holds only until the cluster changes. */
@@ -73,9 +78,7 @@ export class Fit {
     const { candidates } = this;
     const { nodes } = this.#cluster;
     // Most of the time would go to the taints of other pools.
-    const closed = refusers.getOrInsertComputed(this.#rules, (rules) =>
-      refusersOf(this.#cluster, rules),
-    );
+    const closed = refusersOf(this.#cluster, this.#rules);
     const found: number[] = [];
     for (let seen = 0, at = start; seen < candidates.length && found.length < wanted; seen++) {
       const node = candidates[at] as number;

@@ -54,7 +54,8 @@ export function withOtherNodes(
   added: readonly NewNode[],
   deploySeed?: number,
 ): Resized {
-  const before = indexed.getOrInsertComputed(snapshot, () => new Cluster(snapshot));
+  const before = indexed.get(snapshot) ?? new Cluster(snapshot);
+  indexed.set(snapshot, before);
   const numbers = new Map(kept.map((node, i) => [node, i]));
   const gone: string[] = [];
   const pods = snapshot.pods.flatMap((pod): Pod[] => {

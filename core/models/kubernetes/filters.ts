@@ -34,21 +34,6 @@ interface PodRule extends Misfit {
 
 const candidates = new WeakMap<Rules, Int32Array>();
 
-const refusers = new WeakMap<Rules, (Node | null)[]>();
-const byTolerations = new WeakMap<Cluster, Map<string, (Node | null)[]>>();
-
-/** By their numbers, the nodes that are known to be closed to pods with these tolerations. A node that has changed is another object. */
-function refusersOf(cluster: Cluster, rules: Rules): (Node | null)[] {
-  const own = refusers.get(rules);
-  if (own !== undefined) return own;
-  const known = byTolerations.get(cluster) ?? new Map<string, (Node | null)[]>();
-  const key = JSON.stringify(rules.spec.tolerations);
-  const nodes = known.get(key) ?? cluster.nodes.map(() => null);
-  byTolerations.set(cluster, known.set(key, nodes));
-  refusers.set(rules, nodes);
-  return nodes;
-}
-
 /** Decides where one pod fits. It holds only until the cluster changes. */
 export class Fit {
   readonly #cluster: Cluster;
@@ -71,23 +56,6 @@ export class Fit {
       candidates.set(this.#rules, nodes);
     }
     return nodes;
-  }
-
-  /** The first `wanted` of the `candidates` on which it fits, from the index `start` on and around. */
-  firstPassing(start: number, wanted: number): number[] {
-    const { candidates } = this;
-    const { nodes } = this.#cluster;
-    // Most of the time would go to the taints of other pools.
-    const closed = refusersOf(this.#cluster, this.#rules);
-    const found: number[] = [];
-    for (let seen = 0, at = start; seen < candidates.length && found.length < wanted; seen++) {
-      const node = candidates[at] as number;
-      at = at + 1 === candidates.length ? 0 : at + 1;
-      if (closed[node] === nodes[node]) continue;
-      if (this.passes(node)) found.push(node);
-      else if (!this.isWelcome(node)) closed[node] = nodes[node] as Node;
-    }
-    return found;
   }
 
   /** Whether it fits on one of the `candidates`. */

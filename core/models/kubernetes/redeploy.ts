@@ -8,7 +8,6 @@ import { chooseNode } from "./scheduler.js";
 /**
  * Lets the scheduler place each ready pod again, one workload after the other, as if all were deployed in an order that the seed
  * draws. That spreads the free room evenly, so that a large pod may find no gap later.
- *
  * Each pod leaves before its replacement comes, so a surge needs no room. A pod whose replacement has no sure place stays.
  */
 export function redeploy(cluster: Cluster, seed: number): void {

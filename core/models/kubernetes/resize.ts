@@ -40,22 +40,14 @@ interface Resized {
   readonly overflows: readonly string[];
 }
 
-/** A search asks about one snapshot many times. These clusters are only read. */
-const indexed = new WeakMap<Snapshot, Cluster>();
-
-/**
- * The cluster after some nodes were added and all but `kept` deleted. Budgets aren't asked, and no pool grows by itself.
- *
- * @param deploySeed - with it, all workloads are then deployed again. See `redeploy`
- */
+/** The cluster after some nodes were added and all but `kept` deleted. Budgets aren't asked, and no pool grows by itself. */
 export function withOtherNodes(
   snapshot: Snapshot,
   kept: readonly number[],
   added: readonly NewNode[],
   deploySeed?: number,
 ): Resized {
-  const before = indexed.get(snapshot) ?? new Cluster(snapshot);
-  indexed.set(snapshot, before);
+  const before = new Cluster(snapshot);
   const numbers = new Map(kept.map((node, i) => [node, i]));
   const gone: string[] = [];
   const pods = snapshot.pods.flatMap((pod): Pod[] => {

@@ -69,18 +69,21 @@ function chooseByScores(
   noise: number,
   random: Generator,
 ): number | null {
+  const { candidates } = fit;
   const { nodes: wishes = [], pods = [] } = pod.spec.preferences ?? {};
   const isChoosy = wishes.length > 0 || pods.some(({ weight }) => weight > 0);
   const wanted = isChoosy ? SCORED : SCORED_ALIKE;
-  const nodes = fit.firstPassing(nextBelow(random, fit.candidates.length), wanted);
-  if (nodes.length < 2) return nodes[0] ?? null;
-  const scores = scoresOf(cluster, pod, nodes);
-  let best = 0;
-  for (let i = 0; i < scores.length; i++) {
-    if (noise > 0) scores[i] = (scores[i] as number) + (noise * nextBelow(random, 1_000)) / 1_000;
-    if ((scores[i] as number) > (scores[best] as number)) best = i;
+  const start = nextBelow(random, candidates.length);
+  const nodes: number[] = [];
+  for (let seen = 0; seen < candidates.length && nodes.length < wanted; seen++) {
+    const node = candidates[(start + seen) % candidates.length] as number;
+    if (fit.passes(node)) nodes.push(node);
   }
-  return nodes[best] as number;
+  if (nodes.length < 2) return nodes[0] ?? null;
+  const scores = scoresOf(cluster, pod, nodes).map((score) =>
+    noise === 0 ? score : score + (noise * nextBelow(random, 1_000)) / 1_000,
+  );
+  return nodes[scores.indexOf(Math.max(...scores))] as number;
 }
 
 /** The count of pods stands in for the default requests with which the scheduler scores pods that have none. */

@@ -63,20 +63,17 @@ function podsNear(
     return { counts: nodes.map((node) => pods.byNode.get(node) ?? 0), domains: nodes.length };
   }
   const domainOf = cluster.topology.domains(topologyKey);
-  // There are mostly three zones, for which a list is faster than a map.
-  const domains: number[] = [];
-  for (const node of nodes) {
-    const domain = domainOf[node] as number;
-    if (domain >= 0 && !domains.includes(domain)) domains.push(domain);
+  const sums = new Map<number, number>();
+  for (const node of nodes) sums.set(domainOf[node] as number, 0);
+  sums.delete(-1);
+  for (const [node, count] of sums.size === 0 ? [] : pods.byNode) {
+    const sum = sums.get(domainOf[node] as number);
+    if (sum !== undefined) sums.set(domainOf[node] as number, sum + count);
   }
-  const sums = domains.map(() => 0);
-  pods.byNode.forEach((count, node) => {
-    const at = domains.indexOf(domainOf[node] as number);
-    if (at >= 0) sums[at] = (sums[at] as number) + count;
-  });
-  const sumFor = (domain: number): number =>
-    domain < 0 ? 0 : (sums[domains.indexOf(domain)] as number);
-  return { counts: nodes.map((node) => sumFor(domainOf[node] as number)), domains: domains.length };
+  return {
+    counts: nodes.map((node) => sums.get(domainOf[node] as number) ?? 0),
+    domains: sums.size,
+  };
 }
 
 /** Only the pod's own terms count. Those of other pods about it mostly say the same, because they are its siblings. */

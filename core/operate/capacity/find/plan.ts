@@ -47,11 +47,7 @@ export function keepsShape(pools: readonly TypedPool[], plan: Plan): boolean {
   return zones.size === 0;
 }
 
-/**
- * The hosts to remove and to add.
- *
- * @param random - draws the hosts that go. Without it, those with the fewest pods go
- */
+/** The hosts to remove and to add. Those with the fewest pods go, unless `random` draws others. */
 export function changeOf(
   pools: readonly TypedPool[],
   plan: Plan,

@@ -1,7 +1,4 @@
-/**
- * The search ends at the fewest nodes that hold for one placement of the pods, which is often a lucky one. So this tries other
- * placements, and adds nodes where pods lack room in them.
- */
+/** The search ends at the fewest nodes for one placement of the pods, often a lucky one. This adds the nodes that others need. */
 import type { PoolNodes } from "../found.js";
 import type { Inventory } from "../inventory.js";
 import { doubled, unplacedIn } from "./ample.js";
@@ -25,10 +22,7 @@ const PLACEMENTS = { min: 4, max: 30 } as const;
 /** A pool that lacks room grows by this share in each zone, and by at least one node in the zones of the pods that lack it. */
 export const STEP = 1 / 15;
 
-/**
- * A row of 30 placements misses a lack of room in one of 50 about half the time. So a pool that has lacked room ends with one more
- * node in each zone that has so many. With fewer, one node is too large a step for so small a risk.
- */
+/** A few placements miss a rare lack of room, so a pool that has grown ends with one more node in each zone that has so many. */
 const MARGIN_FROM = 8;
 
 /** @param allowed - the harms that no nodes mend */

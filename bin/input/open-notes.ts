@@ -1,6 +1,11 @@
 import { resolve } from "node:path";
-import type { Imported } from "../../adapters/explain/import/index.js";
-import { lineNotes, notesFile, type SavedNotes } from "../../adapters/explain/replay/index.js";
+import type { Imported, SettledLogs } from "../../adapters/explain/import/index.js";
+import {
+  lineNotes,
+  notedLines,
+  notesFile,
+  type SavedNotes,
+} from "../../adapters/explain/replay/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import { statusOf } from "../output/index.js";
 
@@ -21,6 +26,20 @@ export function openNotes(paths: readonly string[], real: Imported | null = null
       `skipped ${counted(length, "note")}: --redact cannot find the names in free text`,
     );
   return noNotes("open the logs without --redact");
+}
+
+/** Adds the lines that have a note but gave no fact. That takes a further reading, so it is done only if a note lacks its record. */
+export async function withNotedLines(
+  real: Imported,
+  paths: readonly string[],
+  settled: SettledLogs | undefined,
+): Promise<Imported> {
+  if (settled === undefined || real.header.origin.redacted === true) return real;
+  const notes = lineNotes(paths, real.records);
+  if (notes.read().length === notes.all().length) return real;
+  const { withLines } = await import("../../adapters/explain/import/index.js");
+  const noted = notedLines(paths);
+  return withLines(real, paths, settled, undefined, (line) => noted.has(line));
 }
 
 /** Notes that cannot be saved, and why. */

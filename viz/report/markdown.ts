@@ -34,7 +34,10 @@ export function formatMarkdown(
   const problems = problemsIn(timeline);
   const story = storyOf(timeline, problems[0] ?? null, tests);
   const { lines = [], steps } = story;
-  const hasLines = steps.some(({ source }) => source !== undefined);
+  const { placed = [], others: loose = [] } = Object.groupBy(report.notes ?? [], ({ record }) =>
+    record?.file === undefined ? "others" : "placed",
+  );
+  const hasLines = placed.length > 0 || steps.some(({ source }) => source !== undefined);
   const start = startOf(timeline.header);
   const time = start === null ? "time" : "UTC";
   const { service } = report;
@@ -48,9 +51,24 @@ export function formatMarkdown(
     .slice(1)
     .map((problem) => `- ${escaped(storyOf(timeline, problem, tests).sentence)}.`);
   const earlier = earlierSentences(timeline).map((one) => `- ${escaped(one)}.`);
-  const notes = (report.notes ?? []).map(
+  const notes = loose.map(
     (note) => `- ${escaped(noteSubject(note, clock))}: ${escaped(note.text)}`,
   );
+  const moments = [
+    ...steps.map((step) => {
+      const what = escaped(claimText(step));
+      return { at: step.at, what: step.role === "loss" ? `**${what}**` : what, ...step.source };
+    }),
+    ...placed.flatMap(({ record, text }) =>
+      record ? { ...record, what: `${escaped(record.text)} *Note: ${escaped(text)}*` } : [],
+    ),
+  ]
+    .sort((a, b) => (placed.length === 0 ? 0 : a.at - b.at))
+    .map(({ at, what, file, line }) => [
+      clock(at),
+      what,
+      ...(hasLines ? [file === undefined ? "" : escaped(`${file}:${line}`)] : []),
+    ]);
   const change = changeOf(timeline);
   const faults = toldFaults(timeline).map(({ from, to, text }) => [
     clock(from),
@@ -61,18 +79,9 @@ export function formatMarkdown(
     ...(report.cutShort === undefined ? [] : [`> ${escaped(report.cutShort)}`, ""]),
     ...leadOf(timeline, story).flatMap((sentence) => [`**${escaped(sentence)}.**`, ""]),
     ...lines.flatMap((line) => [`> ${clock(line.from)} ${escaped(lineText(line, clock))}`, ""]),
-    ...(steps.length === 0
+    ...(moments.length === 0
       ? []
-      : table(
-          [time, "what happened", ...(hasLines ? ["line"] : [])],
-          steps.map((step) => {
-            const { at, role, source } = step;
-            const what = escaped(claimText(step));
-            const line = source === undefined ? "" : escaped(`${source.file}:${source.line}`);
-            return [clock(at), role === "loss" ? `**${what}**` : what, ...(hasLines ? [line] : [])];
-          }),
-          steps.length,
-        )),
+      : table([time, "what happened", ...(hasLines ? ["line"] : [])], moments, moments.length)),
     ...remarksOf({ ...story, notKnown }).flatMap((one) => [`${escaped(capitalised(one))}.`, ""]),
     ...(change === null ? [] : [`${escaped(change.title)}:`, ""]),
     ...(change?.tables ?? []).flatMap(({ heads, rows }) =>

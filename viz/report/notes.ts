@@ -11,7 +11,11 @@ export function notesOf(timeline: Timeline, { notes = [] }: ReportContext): Repo
     const fact = factAt(timeline, index);
     const source = sourceOf(fact);
     const place = source && { file: source.file, line: source.line };
-    const what = timeline.store.type(index) === "end" ? "the log ended" : phraseOf(timeline, fact);
+    const phrase =
+      timeline.store.type(index) === "end" ? "the log ended" : phraseOf(timeline, fact);
+    // These phrases say less than their lines.
+    const what =
+      fact.kind.startsWith("log.") && source?.text ? `${fact.host}: ${source.text}` : phrase;
     return { text, record: { seq, at: fact.at, text: what, ...place } };
   });
 }

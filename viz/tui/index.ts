@@ -14,6 +14,7 @@ export {
   type ReplayLog,
 } from "./open-replay.js";
 export type { FileGlimpse, Glimpse } from "./opening.js";
+export type { Rereading } from "./rereading.js";
 export { type Opening, showOpening } from "./show-opening.js";
 export type { Note } from "./ui-state.js";
 export { wantsColour, wantsLines } from "./wishes.js";

@@ -57,12 +57,14 @@ const PLAIN: Readonly<Record<string, Action>> = {
   '"': { kind: "landmark", of: "bookmark", direction: -1 },
   c: { kind: "follow-cause" },
   e: { kind: "follow-effect" },
+  E: { kind: "previous-error" },
   b: { kind: "bookmark" },
   d: { kind: "toggle-changes" },
   a: { kind: "prompt", of: "note" },
   g: { kind: "prompt", of: "goto" },
   "@": { kind: "prompt", of: "goto" },
   "/": { kind: "prompt", of: "filter" },
+  "&": { kind: "prompt", of: "filter" },
   h: { kind: "filter-host" },
   k: { kind: "filter-kind" },
   x: { kind: "clear-filter" },
@@ -171,9 +173,10 @@ export function keyHelp({ pager, patterns, trace, filesProblem, view }: UiState)
   if (filesProblem !== null) return KEY_HELP;
   return [
     ["enter", "open the file at this event's line; / there searches all files"],
-    ["m", "the lines of all files at this moment"],
+    ["e E", "next, previous error or warning"],
+    ["m", "the lines of all files at this moment, also of large logs"],
     ["r", "what changed, the rates of all programs, and all kinds of lines"],
-    ...KEY_HELP,
+    ...KEY_HELP.filter(([keys]) => keys !== "c e"),
   ];
 }
 

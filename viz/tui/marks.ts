@@ -1,12 +1,19 @@
+import { isImported } from "../analysis/incident/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { showDetails, type UiDraft } from "./draft.js";
 import type { Note, UiState } from "./ui-state.js";
 
-/** Marks the selected record, or removes its mark. */
-export function toggleBookmark(ui: UiDraft): void {
+/** The note of a marked line that has no other. */
+const MARKED = "marked";
+
+/** Marks the selected record, or removes its mark. In real logs a mark is also a note, so that the postmortem has it. */
+export function toggleBookmark(ui: UiDraft, timeline: Timeline): void {
   const others = ui.bookmarks.filter((mark) => mark !== ui.cursor);
+  const note = ui.cursor >= 0 && isImported(timeline) ? noteAt(ui, timeline) : null;
+  const isMarked = others.length < ui.bookmarks.length || note === MARKED;
+  if (note === "" || note === MARKED) writeNote(ui, timeline, isMarked ? "" : MARKED);
   if (ui.cursor < 0) ui.message = "no event is selected";
-  else if (others.length < ui.bookmarks.length) {
+  else if (isMarked) {
     ui.bookmarks = others;
     ui.message = "bookmark removed";
   } else {

@@ -11,6 +11,7 @@ import {
 } from "../analysis/timeline/index.js";
 import type { UiDraft } from "./draft.js";
 import type { Matches } from "./filter.js";
+import { isTroubleLine } from "./sources.js";
 import type { UiState } from "./ui-state.js";
 
 export type Landmark = "violation" | "fault" | "leader" | "bookmark";
@@ -64,6 +65,23 @@ export function stepOnHost(
   let to = timeline.onHost(ui.cursor, host, direction);
   while (to >= 0 && !matches.test(to)) to = timeline.onHost(to, host, direction);
   jump(ui, timeline, to, `no ${wordFor(direction)} event on ${host}`);
+}
+
+/** Selects the next line of real logs that reports trouble, and that the filter shows. */
+export function toError(
+  ui: UiDraft,
+  timeline: Timeline,
+  matches: Matches,
+  direction: 1 | -1,
+): void {
+  let to = matches.beyond(ui.cursor, direction);
+  while (to >= 0 && !isTroubleLine(timeline.store, to)) to = matches.beyond(to, direction);
+  jump(
+    ui,
+    timeline,
+    to,
+    `no ${wordFor(direction)} line in this list reports an error or a warning`,
+  );
 }
 
 export function stepOfKind(ui: UiDraft, timeline: Timeline, direction: 1 | -1): void {

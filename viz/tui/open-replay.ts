@@ -4,11 +4,8 @@ import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
 import { changeUi } from "./draft.js";
 import { Findings } from "./findings.js";
-import { follow } from "./follow.js";
-import type { LogFiles } from "./log-files.js";
-import type { LogTail } from "./log-tail.js";
+import { follow, type Sources } from "./follow.js";
 import { selectedHost } from "./moves.js";
-import type { NoteBook } from "./note-book.js";
 import type { Player } from "./player.js";
 import { showLines } from "./show-lines.js";
 import type { Opening } from "./show-opening.js";
@@ -22,7 +19,9 @@ export type ReplayLog =
   | { readonly header: LogHeader; readonly records: Iterable<LogRecord> }
   | { readonly timeline: Timeline };
 
-export interface ReplayOptions {
+export interface ReplayOptions extends Sources {
+  /** Whether the rereadings go on as the files grow. The replay then begins as with a `tail`. */
+  readonly follows?: boolean;
   /** Path of the log, shown in the report. */
   readonly path?: string;
   /** Formats a command that users can copy from the report. Default: `orrery WORDS…`. */
@@ -31,10 +30,6 @@ export interface ReplayOptions {
   readonly start?: string;
   /** What the user should know about the log, such as that it was cut. Shown until the first key. */
   readonly notice?: string;
-  /** Keeps notes. Without it, they are lost at the end. */
-  readonly notes?: NoteBook;
-  /** The rest of the log, if it is still being written. The replay then begins at the end, unless `start` is given. */
-  readonly tail?: LogTail;
   /**
    * Print lines instead of drawing a screen, for screen readers. By default INK_SCREEN_READER=true and TERM=dumb
    * choose this.
@@ -46,8 +41,6 @@ export interface ReplayOptions {
   readonly colour?: boolean;
   /** The screen that was drawn during the reading. It stays until the first record is chosen. */
   readonly opening?: Opening | null;
-  /** The files that the log was imported from, or why they cannot be opened. */
-  readonly files?: LogFiles | string;
   /** Runs a shell on the terminal, in a host at a time of the run. Returns what the screen should say afterwards. */
   readonly shell?: (host: string, at: Micros) => Promise<string>;
 }
@@ -126,7 +119,8 @@ async function loadScreen(): Promise<typeof showLines> {
 }
 
 /** Selects the first record and view. Lines for a screen reader cannot have the picture. */
-function openAtStart(player: Player, { start, tail }: ReplayOptions, hasLines: boolean): void {
+function openAtStart(player: Player, options: ReplayOptions, hasLines: boolean): void {
+  const { start, tail = options.follows ? { isOver: false } : undefined } = options;
   const { message } = player.ui;
   player.dispatch({ kind: "worst-problem", stay: start !== undefined || tail !== undefined });
   if (!hasLines) player.dispatch({ kind: "view", view: "overview" });

@@ -57,7 +57,8 @@ export function filterOrSearch(ui: UiDraft, timeline: Timeline, text: string): v
     searchFor(ui, text);
   } else if (parsed.ok) {
     ui.filter = text;
-    if (maySearch) ui.message = "only events are filtered; enter and then / searches all lines";
+    if (maySearch && !timeline.store.kinds.includes("log.line"))
+      ui.message = "only events are filtered; enter and then / searches all lines";
   } else {
     ui.prompt = { kind: "filter", text };
     ui.message = parsed.error;

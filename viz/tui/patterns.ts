@@ -55,12 +55,14 @@ export function reducePatterns(ui: UiDraft, action: PatternAction, timeline: Tim
     case "counted":
       list.rows = rowsOf(action.patterns);
       list.errors = action.patterns.errors;
+      list.isStale = false;
       list.uncounted = action.patterns.uncounted;
       sayUncounted(ui);
       break;
     case "failed":
       if (list.isOpen || ui.message === "") ui.message = action.problem;
       list.isOpen = false;
+      list.isStale = false;
       list.errors = new Float64Array();
   }
 }

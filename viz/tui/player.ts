@@ -2,6 +2,7 @@ import { type Observable, Subject } from "rxjs";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { Matches, parseFilter } from "./filter.js";
 import { Findings } from "./findings.js";
+import { carriedOver } from "./rereading.js";
 import { type Action, reduceUi, type UiState } from "./state.js";
 
 /** Records to search for matches at a time, which takes about 10 ms. */
@@ -9,7 +10,7 @@ const FILTER_SLICE = 10_000;
 
 /** Holds the state of the screen and the matches of its filter, and notifies listeners of changes. */
 export class Player {
-  readonly timeline: Timeline;
+  #timeline: Timeline;
   #ui: UiState;
   #matches: Matches;
   readonly #changes = new Subject<void>();
@@ -17,9 +18,13 @@ export class Player {
   readonly changes: Observable<void> = this.#changes;
 
   constructor(timeline: Timeline, ui: UiState) {
-    this.timeline = timeline;
+    this.#timeline = timeline;
     this.#ui = ui;
     this.#matches = matchesOf(ui.filter, timeline);
+  }
+
+  get timeline(): Timeline {
+    return this.#timeline;
   }
 
   get ui(): UiState {
@@ -36,6 +41,14 @@ export class Player {
     this.#ui = next;
     this.#dropSlowFilter();
     // The state may be the same, although the log has grown.
+    this.#changes.next();
+  }
+
+  /** Goes on with a later reading of the same real logs. */
+  replace(timeline: Timeline, notes: UiState["notes"]): void {
+    this.#ui = carriedOver(this.#ui, this.#timeline, timeline, notes);
+    this.#timeline = timeline;
+    this.#matches = matchesOf(this.#ui.filter, timeline);
     this.#changes.next();
   }
 

@@ -38,8 +38,8 @@ export function serveFiles(player: Player, files: LogFiles): Subscription {
 type Need = RegExp | Pager | "counts";
 
 function needOf({ pager, patterns }: UiState): Need | null {
-  if (pager === null)
-    return (patterns.isOpen ? patterns.rows : patterns.errors) === null ? "counts" : null;
+  const counted = patterns.isOpen ? patterns.rows : patterns.errors;
+  if (pager === null) return counted === null || patterns.isStale ? "counts" : null;
   const { search, excerpt, line } = pager;
   if (search?.hits === null) return search.pattern;
   if (pager.around !== undefined) return excerpt === null ? pager : null;

@@ -41,7 +41,7 @@ export async function showLines(
     pairwise(),
   );
   running.add(
-    steps.subscribe(([before, ui]) => print(spoken(before, ui, timeline, player.matches))),
+    steps.subscribe(([before, ui]) => print(spoken(before, ui, player.timeline, player.matches))),
   );
   running.add(passTime(player, PERIOD_MS).subscribe());
   const press = ([text, key]: readonly [string | undefined, Key]): void => {

@@ -33,4 +33,10 @@ export const isEcho = (store: RecordStore, index: number): boolean =>
 
 /** Whether a record only quotes a line of a real log. */
 export const isQuote = (store: RecordStore, index: number): boolean =>
-  /^log\.(?:complaint|changed)$/.test(store.kind(index));
+  /^log\.(?:complaint|changed|line)$/.test(store.kind(index));
+
+/** Whether a record shows a line that reports trouble. */
+export const isTroubleLine = (store: RecordStore, index: number): boolean =>
+  (/^log[.](?:complaint|problem)$/.test(store.kind(index)) ||
+    store.dataText(index).includes('"isTrouble":true')) &&
+  !repeatsLine(store, index);

@@ -1,4 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
+import { isImported } from "../analysis/incident/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import {
   clientOf,
@@ -20,6 +21,7 @@ import {
   stepShown,
   toCause,
   toEffect,
+  toError,
   toLandmark,
   wordFor,
 } from "./moves.js";
@@ -56,7 +58,7 @@ export type Action =
   | { readonly kind: "step"; readonly by: number }
   | { readonly kind: "step-host" | "step-kind"; readonly direction: 1 | -1 }
   | { readonly kind: "landmark"; readonly of: Landmark; readonly direction: 1 | -1 }
-  | { readonly kind: "follow-cause" | "follow-effect" }
+  | { readonly kind: "follow-cause" | "follow-effect" | "previous-error" }
   /** Chooses the worst problem, and goes to its cause unless `stay`. */
   | { readonly kind: "worst-problem"; readonly stay: boolean }
   | { readonly kind: "problem"; readonly direction: 1 | -1 }
@@ -79,6 +81,8 @@ export type Action =
   | { readonly kind: "go"; readonly to: string }
   /** The notes are those of the file now, or could not be saved. */
   | { readonly kind: "notes"; readonly notes: readonly Note[]; readonly problem: string }
+  /** The files could not be read again. */
+  | { readonly kind: "unread"; readonly problem: string }
   /** The log has grown, or will not grow any more. */
   | { readonly kind: "grown"; readonly isOver: boolean };
 
@@ -120,7 +124,10 @@ const CHANGES: { readonly [Kind in Action["kind"]]: Change<Action & { kind: Kind
   "step-kind": (ui, { direction }, timeline) => stepOfKind(ui, timeline, direction),
   landmark: (ui, { of, direction }, timeline) => toLandmark(ui, timeline, of, direction),
   "follow-cause": (ui, _, timeline) => toCause(ui, timeline),
-  "follow-effect": (ui, _, timeline) => toEffect(ui, timeline),
+  // Real logs have no effects, so their key is free for errors, as in a file.
+  "follow-effect": (ui, _, timeline, matches) =>
+    isImported(timeline) ? toError(ui, timeline, matches, 1) : toEffect(ui, timeline),
+  "previous-error": (ui, _, timeline, matches) => toError(ui, timeline, matches, -1),
   "worst-problem": (ui, { stay }, timeline) => chooseWorst(ui, timeline, stay),
   problem: (ui, { direction }, timeline) => nextProblem(ui, timeline, direction),
   edge(ui, { end }, timeline) {
@@ -137,7 +144,7 @@ const CHANGES: { readonly [Kind in Action["kind"]]: Change<Action & { kind: Kind
     ui.help = !ui.help;
     ui.helpScroll = 0;
   },
-  bookmark: toggleBookmark,
+  bookmark: (ui, _, timeline) => toggleBookmark(ui, timeline),
   "toggle-why": (ui, _, timeline) => toggleWhy(ui, timeline),
   "toggle-changes": toggleChanges,
   "toggle-details"(ui) {
@@ -185,6 +192,11 @@ const CHANGES: { readonly [Kind in Action["kind"]]: Change<Action & { kind: Kind
     ui.message = problem || ui.message;
   },
   grown: (ui, { isOver }, timeline) => grow(ui, timeline, isOver),
+  unread(ui, { problem }) {
+    ui.grows = false;
+    ui.live = false;
+    ui.message = `cannot read the logs again: ${problem}`;
+  },
   cancel,
   quit: (ui) => leave(ui, null),
 };

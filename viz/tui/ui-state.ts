@@ -64,6 +64,8 @@ export interface PatternList {
   /** For the picture, so the lines are counted at once. Null until then. */
   readonly errors: Patterns["errors"] | null;
   readonly uncounted: number;
+  /** Whether the files have grown since they were counted. */
+  readonly isStale: boolean;
   /** The keys of the patterns that the lines of all files leave out. */
   readonly hidden: readonly string[];
 }
@@ -146,7 +148,15 @@ export function initialUi(notes: readonly Note[] = []): UiState {
     filter: "",
     prompt: null,
     pager: null,
-    patterns: { isOpen: false, rows: null, row: 0, errors: null, uncounted: 0, hidden: [] },
+    patterns: {
+      isOpen: false,
+      rows: null,
+      row: 0,
+      errors: null,
+      uncounted: 0,
+      isStale: false,
+      hidden: [],
+    },
     trace: null,
     filesProblem: "an imported log has only the events; replay the original files for all lines",
     hasShell: false,

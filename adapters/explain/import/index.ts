@@ -5,6 +5,7 @@ export { FileReader } from "./file-reader.js";
 export { type HostLog, hasTime, type Timed } from "./host-log.js";
 export type { ReadOptions } from "./import.js";
 export { importLogs } from "./import.js";
+export { LINE_RECORDS_MAX, withLines } from "./line-records.js";
 export { matchersOf } from "./matcher.js";
 export { mergeLines, type SettledLogs } from "./merge.js";
 export { readTables } from "./message-tables.js";

@@ -143,8 +143,10 @@ function sourceOf({
   fields,
 }: Entry): Readonly<Record<string, unknown>> {
   const error = textOf(fields, "error") || textOf(fields, "err");
-  const text = cut(error === "" || message.includes(error) ? message : `${message}: ${error}`);
-  return { file, line, text, original: cut(original) };
+  const text = quoted(error === "" || message.includes(error) ? message : `${message}: ${error}`);
+  return { file, line, text, original: quoted(original) };
 }
 
-const cut = (whole: string): string => shortened(withoutSecrets(whole.slice(0, 2_000)), TEXT_MAX);
+/** A text of a log as a record has it: short, and without secrets. */
+export const quoted = (whole: string): string =>
+  shortened(withoutSecrets(whole.slice(0, 2_000)), TEXT_MAX);

@@ -4,7 +4,7 @@
  *     await openReplay(log, { tail: logTail(reader, reader.status), notes: notesFile("run.orlog") });
  */
 
-export { lineNotes } from "./line-notes.js";
+export { lineNotes, notedLines } from "./line-notes.js";
 export { logFiles } from "./log-files.js";
 export { logTail } from "./log-tail.js";
 export { notesFile, type SavedNotes } from "./notes-file.js";

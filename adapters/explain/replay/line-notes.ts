@@ -55,6 +55,16 @@ export function lineNotes(paths: readonly string[], records: readonly LogRecord[
   };
 }
 
+/** The numbers of the lines that have notes. */
+export const notedLines = (paths: readonly string[]): ReadonlySet<number> =>
+  new Set(
+    paths.flatMap((path) =>
+      notesFile(resolve(path))
+        .all()
+        .map(({ source }) => numberOf(fieldsOf(source), "line")),
+    ),
+  );
+
 const has = (notes: readonly Note[], { seq, text }: Note): boolean =>
   notes.some((note) => note.seq === seq && note.text === text);
 

@@ -5,6 +5,7 @@ import type {
   Imported,
   ImportOrigin,
   ReadOptions,
+  SettledLogs,
   Skipped,
 } from "../../../adapters/explain/import/index.js";
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
@@ -106,6 +107,40 @@ export async function openRealLogs(
   );
 }
 
+/** Real logs, with what a further reading of their lines needs. A pipe has nothing `settled`. */
+export interface SettledImport {
+  readonly logs: Imported;
+  readonly settled: SettledLogs | undefined;
+}
+
+/** As `openRealLogs`, for a command that shows lines. */
+export async function openSettledLogs(
+  paths: readonly string[],
+  command: Command,
+  reading: Reading = {},
+): Promise<SettledImport | null> {
+  const { promise, resolve } = Promise.withResolvers<SettledLogs | undefined>();
+  const logs = await openRealLogs(paths, command, { ...reading, onSettled: resolve });
+  resolve(undefined);
+  return logs && { logs, settled: await promise };
+}
+
+/** Reads logs that are already on the screen, so it prints nothing. */
+export async function readAgain(
+  paths: readonly string[],
+  command: Command,
+): Promise<SettledImport> {
+  const { importLogs, redacted } = await import("../../../adapters/explain/import/index.js");
+  const flags = command.opts<RealLogFlags>();
+  const { promise, resolve } = Promise.withResolvers<SettledLogs | undefined>();
+  const logs = await importLogs(paths, {
+    ...(await optionsOf(flags, command)),
+    onSettled: resolve,
+  });
+  resolve(undefined);
+  return { logs: flags.redact === true ? redacted(logs) : logs, settled: await promise };
+}
+
 /** As `openRealLogs`, for a command that takes nothing else. */
 export async function importRealLogs(
   paths: readonly string[],
@@ -130,9 +165,28 @@ async function read(
       ),
     );
   }
-  const { importLogs, readTables, TooLarge } = await import(
-    "../../../adapters/explain/import/index.js"
-  );
+  const { importLogs, TooLarge } = await import("../../../adapters/explain/import/index.js");
+  const options = await optionsOf(flags, command);
+  const screen = liveScreen();
+  try {
+    return await importLogs(paths, {
+      ...options,
+      ...reading,
+      onProgress: (file, files, bytes) =>
+        screen.show(() => ({
+          title: `read ${Math.round(bytes / 1e6)} MB of logs; file ${files}: ${file}`,
+          done: bytes,
+        })),
+    }).finally(screen.close);
+  } catch (error) {
+    if (!(error instanceof TooLarge)) throw error;
+    const advice = "Unpack the logs of the incident, and give only these.";
+    return refuse([errorIn(error.file, error.found, error.expected, advice, "E_FILE_TOO_LARGE")]);
+  }
+}
+
+async function optionsOf(flags: RealLogFlags, command: Command): Promise<ReadOptions> {
+  const { readTables } = await import("../../../adapters/explain/import/index.js");
   const { year, zone, messages = [] } = flags;
   const offset = zone === undefined ? undefined : offsetOfZone(zone.toUpperCase());
   if (offset === null) {
@@ -141,24 +195,7 @@ async function read(
     );
   }
   const programs = messages.flatMap((file) => accept(readTables(file)));
-  const screen = liveScreen();
-  try {
-    return await importLogs(paths, {
-      programs,
-      ...reading,
-      onProgress: (file, files, bytes) =>
-        screen.show(() => ({
-          title: `read ${Math.round(bytes / 1e6)} MB of logs; file ${files}: ${file}`,
-          done: bytes,
-        })),
-      ...(year !== undefined && { year }),
-      ...(offset !== undefined && { offset }),
-    }).finally(screen.close);
-  } catch (error) {
-    if (!(error instanceof TooLarge)) throw error;
-    const advice = "Unpack the logs of the incident, and give only these.";
-    return refuse([errorIn(error.file, error.found, error.expected, advice, "E_FILE_TOO_LARGE")]);
-  }
+  return { programs, ...(year !== undefined && { year }), ...(offset !== undefined && { offset }) };
 }
 
 /** A log that `orrery import` wrote; null for another one. */

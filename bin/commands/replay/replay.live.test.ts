@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { openLog } from "../../../adapters/files/orlog/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
@@ -152,4 +152,30 @@ test.skipIf(!hasTmux)("real logs open at the time of day that follows their path
   const { screen, shows } = replay("sample:outage@04:05:40", 120, 24);
   await shows("paused");
   expect(screen().split("\n")[0]).toContain("04:05:40.999");
+});
+
+describe.skipIf(!hasTmux)("--follow shows a new line", () => {
+  const line = (second: number, text: string) => `Mar 01 10:00:0${second} db-1 app[7]: ${text}\n`;
+
+  test.each([
+    ["of a file", (log: string) => ['"$@" -f', log]],
+    ["of a pipe", (log: string) => [`tail -f ${log} | TMPDIR=${folder.at("spool")} "$@" -f`, "-"]],
+  ])("%s, and leaves no copy", async (name, commandFor) => {
+    const log = folder.at(`${name.replaceAll(" ", "-")}.log`);
+    writeFileSync(log, line(0, "ready"));
+    mkdirSync(folder.at("spool"), { recursive: true });
+    const [script = "", path = ""] = commandFor(log);
+    const { press, shows } = replay(path, 80, 24, [
+      "sh",
+      "-c",
+      `${script}; echo over; sleep 60`,
+      "sh",
+    ]);
+    await shows("● live");
+    appendFileSync(log, line(1, "a quiet word") + line(2, "and another"));
+    await shows("a quiet word");
+    press("q");
+    await shows("over\n");
+    expect(readdirSync(folder.at("spool"))).toEqual([]);
+  });
 });

@@ -1,11 +1,7 @@
-import { openSync } from "node:fs";
-import { ReadStream } from "node:tty";
 import { Command } from "commander";
-import type { SettledLogs } from "../../../adapters/explain/import/index.js";
-import { logFiles, logTail } from "../../../adapters/explain/replay/index.js";
+import { logTail } from "../../../adapters/explain/replay/index.js";
 import { SEED_MAX } from "../../../adapters/files/input/index.js";
-import type { LogHeader, Micros } from "../../../core/kernel/index.js";
-import { type LogFiles, openReplay } from "../../../viz/tui/index.js";
+import { openReplay } from "../../../viz/tui/index.js";
 import { wholeNumber } from "../../flags/option-table.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
@@ -18,18 +14,12 @@ import { timelineOfScenario } from "../../input/run-scenario.js";
 import { statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { opening } from "../../terminal/opening.js";
-import { askedIn, cutOf } from "../explain/moment.js";
 import { parsePlace } from "../explain/place.js";
-import {
-  openRealLogs,
-  orStandardInput,
-  pathToShow,
-  type RealLogFlags,
-  realLogOptions,
-} from "../import/real-logs.js";
+import { orStandardInput, type RealLogFlags, realLogOptions } from "../import/real-logs.js";
 import { startOf } from "./address.js";
+import { replayRealLogs } from "./real-replay.js";
 import { shellKey } from "./shell-key.js";
-import { logsUpTo, startAtTime } from "./start.js";
+import { startAtTime } from "./start.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
 export function replayCommand(): Command {
@@ -39,7 +29,7 @@ export function replayCommand(): Command {
       "[log...]",
       "a log, the folder of check --out, the data folder of an update service, a scenario to run first, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE@TIME at a time",
     )
-    .option("-f, --follow", "show new records while another command writes the log")
+    .option("-f, --follow", "show what is added to the log, to real logs or to a pipe")
     .option("--screen-reader", "print plain lines instead of drawing a screen")
     .option("-s, --seed <n>", "random seed for a scenario", wholeNumber(0, SEED_MAX));
   return realLogOptions(command)
@@ -60,8 +50,9 @@ Keys:
   ← →       previous or next record; [ and ] on the selected host only
   g         go to a time or a record
   enter     real logs: open the file at the record's line
+  e         real logs: next error; with shift the previous one
   /         filter the records; in a file, or if no record matches, search all lines
-  a         write a note, kept in LOG.notes.json
+  a b       write a note, kept in LOG.notes.json; mark the record
   ?         all keys
   q         quit
 
@@ -74,6 +65,7 @@ Examples:
   orrery replay first-light --seed 2
   orrery replay run.orlog#1426
   orrery replay --follow served.orlog
+  journalctl -f -o json | orrery replay -f
   orrery replay run.orlog | less`,
     )
     .action(replay);
@@ -123,36 +115,7 @@ async function replay(
     );
     return;
   }
-  let settled: SettledLogs | undefined;
-  // A report has no cursor, so it ends at the time.
-  const isCut = place.time !== null && !hasScreen;
-  let whole: LogHeader | undefined;
-  const until = (header: LogHeader): Micros => {
-    whole = header;
-    return cutOf(header, place);
-  };
-  const real = await openRealLogs(paths, command, {
-    ...askedIn(place),
-    ...(isCut && { until }),
-    onSettled(logs) {
-      settled = logs;
-    },
-  });
-  if (real !== null) {
-    if (flags.follow === true)
-      command.error("error: option '-f, --follow' applies only to logs that Orrery writes");
-    const stdin = paths.includes("-") ? keyboard() : null;
-    await openReplay(isCut ? logsUpTo(real, whole ?? real.header, place) : real, {
-      ...shown,
-      ...startAtTime(whole ?? real.header, place),
-      ...pathToShow(paths, flags),
-      notes: openNotes(paths, real),
-      files: filesAt(paths, flags, settled),
-      ...(stdin === null ? {} : { stdin }),
-    });
-    stdin?.destroy();
-    return;
-  }
+  if (await replayRealLogs(paths, command, { shown, place, hasScreen })) return;
   if (isScenario) {
     if (flags.follow === true) command.error("error: option '-f, --follow' applies only to logs");
     const timeline = await timelineOfScenario(path, flags.seed ?? 1, true);
@@ -189,24 +152,4 @@ async function replay(
 function mayBeScenario(path: string): boolean {
   const status = statusOf(path);
   return status === null ? path !== "-" : status.isFile() && fileKind(path) === "scenario";
-}
-
-/** The files of real logs, or why they cannot be opened. */
-function filesAt(
-  paths: readonly string[],
-  { redact }: RealLogFlags,
-  settled?: SettledLogs,
-): LogFiles | string {
-  if (redact === true) return "the files are not redacted; open the logs without --redact";
-  if (settled === undefined) return "a pipe cannot be read again; save the logs to a file first";
-  return logFiles(paths, Date.now(), settled);
-}
-
-/** The terminal, for keys when the logs came through standard input; null if there is none. */
-function keyboard(): ReadStream | null {
-  try {
-    return process.stdout.isTTY ? new ReadStream(openSync("/dev/tty", "r")) : null;
-  } catch {
-    return null;
-  }
 }

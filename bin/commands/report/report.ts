@@ -18,7 +18,7 @@ import { wholeNumber } from "../../flags/option-table.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { openLogFile } from "../../input/open-log.js";
-import { openNotes } from "../../input/open-notes.js";
+import { openNotes, withNotedLines } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { openTrace } from "../../input/open-trace.js";
@@ -28,7 +28,7 @@ import { declareOutputs, saveOutput, standardStream } from "../../output/index.j
 import { commandLine } from "../../terminal/invocation.js";
 import { testerOf, timeOption } from "../explain/test-causes.js";
 import {
-  openRealLogs,
+  openSettledLogs,
   orStandardInput,
   pathToShow,
   type RealLogFlags,
@@ -158,7 +158,8 @@ async function open(
       timeline: service.timeline(),
       context: { commandLine, ...pathToShow(paths, flags), notes: openNotes(paths).all() },
     };
-  const real = await openRealLogs(paths, command);
+  const reading = await openSettledLogs(paths, command);
+  const real = reading && (await withNotedLines(reading.logs, paths, reading.settled));
   if (real === null && fileKind(path) !== "log") return runScenario(path, flags.seed ?? 1);
   if (flags.seed !== undefined)
     command.error("error: option '-s, --seed <n>' applies only to scenarios");

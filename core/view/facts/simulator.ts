@@ -121,6 +121,11 @@ export const SIMULATOR = {
     sentence: ({ host, text }) => `the log${host && ` of ${host}`} ends in ${text("file")}`,
     isMinor: () => true,
   },
+  "log.line": {
+    about: "A line of real logs that gave no other fact. Only the replay and notes have these",
+    sentence: ({ host, text }) => `${text("program") || "a program"}${host && ` on ${host}`} wrote`,
+    isMinor: () => true,
+  },
   "log.problem": {
     about: "A line that a table of messages names as a cause",
     sentence: ({ text }) => text("text"),

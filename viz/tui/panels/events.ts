@@ -1,7 +1,7 @@
 import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
 import { daemonHistoryOf, eventSentence, type Timeline } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span } from "../cells.js";
-import { isQuote, placeOf, repeatsLine } from "../sources.js";
+import { isQuote, isTroubleLine, placeOf, repeatsLine } from "../sources.js";
 import { rule, type Scene } from "./scene.js";
 
 /** The records around the cursor. Later ones are dimmed. */
@@ -70,13 +70,13 @@ function eventLine(scene: Scene, index: number, chain: ReadonlySet<number>, widt
         ? "↳"
         : " ";
   const isPointedAt = scene.ui.view === "daemons" && index === cursor && sign === " ";
-  const style = styleOf(kind, store.dataText(index));
-  const late = index > cursor;
+  const isTrouble = isTroubleLine(store, index);
+  const style = isTrouble ? "warn" : index > cursor ? "dim" : styleOf(kind, store.dataText(index));
   const line = lineOf(
     [
-      span(isPointedAt ? "›" : sign, "accent"),
+      span(isPointedAt ? "›" : isTrouble && sign === " " ? "!" : sign, "accent"),
       span(`${scene.clock.format(store.at(index))} `, "dim"),
-      span(eventText(scene.timeline, index), late ? "dim" : style),
+      span(eventText(scene.timeline, index), style),
     ],
     width,
   );

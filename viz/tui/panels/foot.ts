@@ -63,7 +63,14 @@ function keysOf({ pager, patterns, trace, filesProblem, view }: UiState): typeof
   if (patterns.isOpen) return PATTERN_KEYS;
   if (view === "daemons") return DAEMON_KEYS;
   return filesProblem === null
-    ? [...KEYS.slice(0, 4), ["enter", "file"], ["m", "all files"], ["r", "rates"], ...KEYS.slice(4)]
+    ? [
+        ...KEYS.slice(0, 4),
+        ["enter", "file"],
+        ["e", "next error"],
+        ["m", "all files"],
+        ["r", "rates"],
+        ...KEYS.slice(4).filter(([key]) => key !== "e" && key !== "c"),
+      ]
     : KEYS;
 }
 

@@ -52,6 +52,7 @@ export function growthText(forecast: CapacityForecast, growth: Growth): string {
 export function outlookRows(growth: Growth): Row[] {
   const { dates, doubts, pools } = growth;
   const end = dates.length - 1;
+  const sure = Math.max(0, Math.min(end, ...doubts.map(({ period }) => period - 1)));
   const byDate = pools.toSorted(
     (a, b) => (a.breaks?.period ?? end + 1) - (b.breaks?.period ?? end + 1),
   );
@@ -60,8 +61,9 @@ export function outlookRows(growth: Growth): Row[] {
     const [before, after] = [nodeCount([pool], -1), nodeCount([pool], end)];
     const nodes = after > before ? `${before} to ${after} nodes` : counted(before, "node");
     const head = `${poolTitle(pool, growth)}${breaks === null ? `, ${nodes},` : ""}`;
-    if (breaks === null)
-      return [doubts.length > 0 ? "may last" : "lasts", `${head} until ${dates[end]}`];
+    if (breaks === null && doubts.length > 0)
+      return ["may last", `${head} but that is unknown from ${dates[sure]}`];
+    if (breaks === null) return ["lasts", `${head} until ${dates[end]}`];
     return ["runs out", `${head} ${periodText(growth, breaks.period)}: ${breaks.detail}`];
   });
   // The property names the first doubt, unless a pool runs out.

@@ -19,6 +19,14 @@ const COLUMNS = {
   pool: "pool nodepool node_pool nodegroup node_group",
 } as const;
 
+const DATES = [
+  /^(?<year>\d{4})[-/](?<month>\d\d?)(?:[-/](?<day>\d\d?))?(?:$|[T ])/,
+  /^(?<day>\d\d?)\. ?(?<month>\d\d?)\. ?(?<year>\d{4})(?:$| )/,
+  /^(?:(?<day>\d\d?)[ -])?(?<month>[a-z]{3})[a-z]*[ -](?<year>\d{4})(?:$| )/i,
+  /^(?<month>[a-z]{3})[a-z]* (?<day>\d\d?), (?<year>\d{4})(?:$|[, ])/i,
+];
+const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
+
 const ROWS_MAX = 1_000_000;
 const DAY_MS = 86_400_000;
 
@@ -28,7 +36,8 @@ export function readUsage(content: string | Uint8Array, file: string): Parsed<Us
   const text = decodeInput(content, problems) ?? "";
   const series = text.trimStart().startsWith("{") ? inMatrix(text) : inTable(text, problems);
   if (series.length === 0 && problems.errors.length === 0) {
-    const advice = "Begin with a line such as date,pool,cpu, or save a range query of Prometheus.";
+    const advice =
+      "Name the column of the dates, as in date,pool,cpu, or save a range query of Prometheus.";
     problems.refuse(START, "E_INVENTORY_MISSING", "no usage", "amounts with their dates", advice);
   }
   if (problems.errors.length > 0) return { ok: false, diagnostics: problems.errors };
@@ -93,9 +102,14 @@ function inTable(whole: string, problems: Problems): UsageSeries[] {
 function dayIn(cell: string): number {
   if (/^\d{10}$/.test(cell)) return (Number(cell) * 1_000) / DAY_MS;
   if (/^\d{13}$/.test(cell)) return Number(cell) / DAY_MS;
-  const [, year, month = "", day = "1"] =
-    /^(\d{4})[-/](\d\d?)(?:[-/](\d\d?))?(?:$|[T ])/.exec(cell) ?? [];
-  return Date.parse(`${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`) / DAY_MS;
+  const {
+    day = "1",
+    month = "",
+    year,
+  } = DATES.map((form) => form.exec(cell)).find(Boolean)?.groups ?? {};
+  const number = Number(month) || MONTHS.indexOf(month.toLowerCase()) + 1;
+  const date = new Date(Date.UTC(Number(year), number - 1, Number(day)));
+  return date.getUTCMonth() === number - 1 ? date.getTime() / DAY_MS : Number.NaN;
 }
 
 /** Only the ratios within a column count, so a bare number may be of anything. */

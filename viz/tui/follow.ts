@@ -1,10 +1,17 @@
 import { Subscription } from "rxjs";
+import type { Timeline } from "../analysis/timeline/index.js";
 import type { LogFiles } from "./log-files.js";
 import { followLog, type LogTail } from "./log-tail.js";
 import { keepNotes, type NoteBook } from "./note-book.js";
 import type { Player } from "./player.js";
-import type { Rereading } from "./rereading.js";
 import { serveFiles } from "./serve-files.js";
+
+/** Real logs as they are now, with their lines among the events. */
+export interface Rereading {
+  readonly timeline: Timeline;
+  readonly notes: NoteBook;
+  readonly files: LogFiles | string;
+}
 
 export interface Sources {
   /** Keeps notes. Without it, they are lost at the end. */

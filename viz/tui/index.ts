@@ -6,6 +6,7 @@
  */
 
 export { parseAddress } from "./address.js";
+export type { Rereading } from "./follow.js";
 export type { Excerpt, FilePlace, Hits, LogFiles, Pattern } from "./log-files.js";
 export type { LogTail } from "./log-tail.js";
 export type { NoteBook } from "./note-book.js";
@@ -14,7 +15,6 @@ export {
   type ReplayLog,
 } from "./open-replay.js";
 export type { FileGlimpse, Glimpse } from "./opening.js";
-export type { Rereading } from "./rereading.js";
 export { type Opening, showOpening } from "./show-opening.js";
 export type { Note } from "./ui-state.js";
 export { wantsColour, wantsLines } from "./wishes.js";

@@ -3,19 +3,10 @@ import { countWhile } from "../../core/kernel/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { changeUi } from "./draft.js";
 import { Findings } from "./findings.js";
-import type { LogFiles } from "./log-files.js";
 import { moveTo } from "./moves.js";
-import type { NoteBook } from "./note-book.js";
 import { isSameLine, placeOf } from "./sources.js";
 import { chooseWorst, usualPanel } from "./story-steps.js";
 import type { Note, UiState } from "./ui-state.js";
-
-/** Real logs as they are now, with their lines among the events. */
-export interface Rereading {
-  readonly timeline: Timeline;
-  readonly notes: NoteBook;
-  readonly files: LogFiles | string;
-}
 
 export function carriedOver(
   ui: UiState,

@@ -18,6 +18,12 @@ export async function spool(pipe: string): Promise<Spool> {
   const path = mkdtempSync(join(tmpdir(), "orrery-follow-"));
   const remove = (): void => rmSync(path, { recursive: true, force: true });
   process.once("exit", remove);
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
+    process.prependOnceListener(signal, () => {
+      remove();
+      // A screen has its own listener, which restores the terminal and then ends the process.
+      if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+    });
   const input = pipe === "-" ? process.stdin : createReadStream(pipe);
   const file = createWriteStream(join(path, pipe === "-" ? "stdin" : basename(pipe)));
   const stop = new AbortController();

@@ -31,10 +31,12 @@ export async function spool(pipe: string): Promise<Spool> {
     // A copy that has stopped would look like a quiet cluster.
     if (!stop.signal.aborted) throw error;
   });
+  const notice = setTimeout(() => console.error("waiting for the first line"), 20 * PAUSE_MS);
   for (let before = 0, pauses = 0; !file.closed && pauses < 10; before = file.bytesWritten) {
     await sleep(PAUSE_MS);
     if (file.bytesWritten > 0) pauses += file.bytesWritten === before ? 10 : 1;
   }
+  clearTimeout(notice);
   return {
     path,
     [Symbol.dispose]() {

@@ -87,7 +87,7 @@ export class FileReader {
     found: Found,
     readonly cut?: FileCut,
     /** For the templates of all files of an import. */
-    readonly room = { templates: 0, isFull: false },
+    readonly room = { templates: 0, mentions: 0, isFull: false },
   ) {
     this.clock = new FileClock(name.modified, options);
     this.#matchers = matchers;

@@ -81,6 +81,8 @@ export class HostLog {
       program: message.program,
       pid: message.pid,
       text: timed.logged?.message ?? message.text,
+      original: message.text,
+      level: timed.logged?.level || message.level,
       at: timed.at,
       guess: timed.guess,
       hasTime: hasTime(timed) || timed.logged !== null,

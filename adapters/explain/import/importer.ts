@@ -6,7 +6,7 @@ import { ComplaintStore } from "./complaints.js";
 import type { Guess, Listed, TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
 import type { HostLog, Timed } from "./host-log.js";
-import { lifeFacts } from "./lives/index.js";
+import { fencingFacts, lifeFacts } from "./lives/index.js";
 import { type Matchers, matchersOf } from "./matcher.js";
 import type { SettledLogs } from "./merge.js";
 import type { SettledHost } from "./near-lines.js";
@@ -40,7 +40,7 @@ export class Importer implements FileSink<FileReader> {
   readonly #files: ReadFile[] = [];
   readonly #complaints = new ComplaintStore();
   readonly #templates: [host: string, Writers][] = [];
-  readonly #room = { templates: 0, isFull: false };
+  readonly #room = { templates: 0, mentions: 0, isFull: false };
   readonly #listed: Listed[] = [];
   readonly #names = new Set<string>();
   readonly #skipped: Skipped[] = [];
@@ -149,7 +149,8 @@ export class Importer implements FileSink<FileReader> {
       ...this.#store.facts(),
       ...this.#complaints.facts(),
       ...changeFacts(logs, cut?.end),
-      ...lifeFacts(logs),
+      ...lifeFacts(logs, this.#silent),
+      ...fencingFacts(logs),
     ];
     const facts = withoutDuplicates(settledFacts(files, kept, aliases));
     const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);

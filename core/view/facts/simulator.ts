@@ -130,6 +130,10 @@ export const SIMULATOR = {
     about: "A line that a table of messages names as a cause",
     sentence: ({ text }) => text("text"),
   },
+  "node.back": {
+    about: "In real logs, the line that shows the return of a node that its peers had lost",
+    sentence: ({ text }) => `${text("node")} was back`,
+  },
   "node.ended": {
     about: "In real logs, a program without rules was stopped, failed, or wrote its last line",
     sentence: ({ host, text }) => {
@@ -137,9 +141,17 @@ export const SIMULATOR = {
       return `${host} ${text("how") === "failed" ? "failed" : "was last heard of"}`;
     },
   },
+  "node.fenced": {
+    about: "In real logs, a line about fencing that names another host",
+    sentence: ({ host, text }) => `${host} reported the fencing of ${text("node")}`,
+  },
+  "node.lost": {
+    about: "In real logs, the first complaint about a node whose own log shows no end",
+    sentence: ({ host, text }) => `${host} lost contact with ${text("node") || text("name")}`,
+  },
   "node.missed": {
     about: "In real logs, the first line of a loss that a peer wrote while a node was away",
-    sentence: ({ host }) => `${host} reported a loss`,
+    sentence: ({ host, text }) => `${host} missed ${text("node")}`,
   },
   "node.started": {
     about: "In real logs, a program without rules started",

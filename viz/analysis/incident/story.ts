@@ -43,6 +43,7 @@ import { withLastLines } from "./real/last-lines.js";
 import { changeProblem } from "./real/log-changes.js";
 import { complaintBehind, endingOf } from "./real/order.js";
 import { allReady, isVague } from "./real/present.js";
+import { reportedHarms } from "./real/reported-harm.js";
 import { bestLines, quietVerdict, unquotedErrors, unreadLogs } from "./real/verdict.js";
 import { aboutRealDaemon } from "./real-daemon.js";
 import { adviceOn } from "./rules/advice.js";
@@ -97,17 +98,25 @@ export function storyOf(
   const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
   const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
   const change = changeOf(timeline, problem);
-  const steps = stepsOf(timeline, problem, [...shown, ...(change?.facts ?? [])], cause);
   const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
   const ready = ending !== "" && leadsThePast(timeline, problem) ? allReady(timeline) : null;
   const isComplaint = cause.kind === "unknown" && !change && leadsComplaints(timeline, problem);
   const isQuote = isComplaint && !ready && problem !== changeProblem(timeline);
-  const doubt = isQuote ? "; no line shows whether that did harm" : "";
+  const isNode = problem.kind === "node";
+  const [harm] =
+    isQuote || isNode ? reportedHarms(timeline, problem, isNode ? problem.names : []) : [];
+  const isOtherLine = harm !== undefined && harm.fact.index !== problem.index;
+  if (isOtherLine) shown.push(harm.fact);
+  const steps = stepsOf(timeline, problem, [...shown, ...(change?.facts ?? [])], cause);
+  const effect = isOtherLine
+    ? `; ${printable(harm.fact.host) || "a program"} reported ${harm.what}`
+    : "";
+  const doubt = isQuote && !harm ? "; no failed request or lost quorum was found with it" : "";
   const lasts = isUnrecovered(timeline, problem) ? "; no later line shows a recovery" : "";
   const present = ready ? `${ready.sentence}. Earlier, ` : "";
   return {
     problem,
-    sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${ending}${lasts}${doubt}`,
+    sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${effect}${ending}${lasts}${doubt}`,
     because: why.text,
     ...(ending !== "" && { ending }),
     steps,
@@ -123,7 +132,9 @@ export function storyOf(
       ...(cause.kind === "unknown" ? unquotedErrors(timeline) : []),
       ...(ready?.notKnown ?? []),
       ...(change?.notKnown ?? []),
-      ...(isComplaint ? ["whether it did harm: if you know when it hurt, ask with LOGS@TIME"] : []),
+      ...(isComplaint && !harm
+        ? ["whether it did harm: if you know when it hurt, ask with LOGS@TIME"]
+        : []),
       ...standInsOf(timeline).map(({ text }) => text),
       ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
     ],

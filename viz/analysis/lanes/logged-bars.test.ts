@@ -54,6 +54,16 @@ test("the lines of a program without rules make no host up, and its absences are
   expect(unknown).toEqual(["n1", "n2", "n3"]);
 });
 
+test("a node is drawn as down while its peers have lost it", () => {
+  const lost: Line[] = [[600, "[WARN] peer n2 timed out"]];
+  const { bars } = open({
+    n1: [...start(0), ...lost, [700, "[INFO] flushed"]],
+    n2: [...start(0), [640, "[INFO] flushed"]],
+    n3: [...start(0), ...lost],
+  });
+  expect(bars.n2).toEqual(["0 unknown", "600 down", "640 unknown"]);
+});
+
 test("a journal vouches for its host until its last line", () => {
   const journal = (host: string, ...seconds: number[]) =>
     seconds.map((second): Line => [second, `${host} systemd[1]: Started cron.service - Cron.`]);

@@ -32,8 +32,10 @@ function absenceBars({ ended, missed, from, to }: Absence, { duration }: Timelin
   const named = (text: string): string => `${printable(program)} ${text}`.trim();
   const end = Math.min(to, duration);
   if (how === "stopped") return [[from, end, "stopped", named("stopped")]];
+  if (how === "silent") return [[from, end, "down", named("not answering")]];
+  if (how === "unreachable") return [[from, end, "down", named("cut off")]];
   // Without a witness, it may have run until just before its next start.
-  return missed === undefined
+  return ended.kind === "node.ended" && missed === undefined
     ? [[from, end, "warn", named("vanished in this time")]]
     : [[from, end, "down", named("vanished")]];
 }

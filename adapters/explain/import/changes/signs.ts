@@ -4,7 +4,14 @@ import { HOUR, MINUTE, type Micros, SECOND } from "../../../../core/kernel/index
 import type { Entry } from "../entry.js";
 import { isSurge, type Run } from "./runs.js";
 import { endsState, entersBadState } from "./states.js";
-import { CRASH, type Series, WEIGHT_OF_5XX, type Writers, weightOf } from "./templates.js";
+import {
+  CRASH,
+  OF_THE_SYSTEM,
+  type Series,
+  WEIGHT_OF_5XX,
+  type Writers,
+  weightOf,
+} from "./templates.js";
 
 export interface Change {
   readonly sign: "new" | "surge" | "again" | "silent" | "host-silent";
@@ -65,9 +72,6 @@ const SURPRISE = 5;
 
 /** What a process writes within this time is part of its start. */
 const START: Micros = 3 * SECOND;
-
-/** Rules of their own judge these, even if a log has none of their lines. */
-export const OF_THE_SYSTEM = /^(?:kernel|systemd.*|audit.*)$/;
 
 const settled = (run: Run): Run => {
   const shift = run.guess.corrected(run.from) - run.from;

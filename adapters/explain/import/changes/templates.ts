@@ -1,19 +1,16 @@
-import type { Micros } from "../../../../core/kernel/index.js";
-import type { Guess } from "../containers/index.js";
 import type { Entry } from "../entry.js";
 import { quoted, TROUBLE, withError } from "../programs/said.js";
 import { copied } from "../series.js";
+import { Mentions, type WholeLine } from "./mentions.js";
 import { type Life, type Run, Runs } from "./runs.js";
 import { shapeOf, wordsOf } from "./shape.js";
 import { entersBadState } from "./states.js";
 
 /** A message as the table needs it. */
-export interface Line {
+export interface Line extends WholeLine {
   readonly program: string;
   readonly pid: string;
   readonly text: string;
-  readonly at: Micros;
-  readonly guess: Guess;
   /** False for a further line of the message before. */
   readonly hasTime: boolean;
   readonly isStack: boolean;
@@ -30,6 +27,7 @@ export interface Series {
   /** False if they take their time from the line before. */
   readonly hasTime: boolean;
   readonly runs: Runs;
+  readonly mentions: Mentions;
   /** By their place in the line, the numbers that may be a status. Null for a place with too many values. */
   readonly codes: Map<number, Map<number, Runs> | null>;
 }
@@ -58,6 +56,9 @@ const PROCESSES_MAX = 5_000;
 const VALUES_MAX = 10;
 const PLACES_MAX = 12;
 const FURTHER_MAX = 8;
+
+/** Rules of their own judge these, even if a log has none of their lines. */
+export const OF_THE_SYSTEM = /^(?:kernel|systemd.*|audit.*)$/;
 
 const WEIGHTS: Readonly<Record<string, number>> = { warning: 3, error: 4, fatal: 10 };
 
@@ -118,11 +119,13 @@ export class TemplateTable {
   readonly #processes = new Map<string, Life>();
   readonly #codes: number[] = [];
   #templates = 0;
+  /** The system has written here. It knows better than any peer when a process ran. */
+  #isSupervised = false;
   /** The last line, if it reports trouble: the run that it began, and how many further lines it may have. */
   #open: { readonly run: Run | null; left: number } | null = null;
 
   /** @param shared - counts for the whole import */
-  constructor(readonly shared: { templates: number; isFull: boolean }) {}
+  constructor(readonly shared: { templates: number; mentions: number; isFull: boolean }) {}
 
   add(line: Line): void {
     if (this.#continues(line) || line.isStack) return;
@@ -148,11 +151,13 @@ export class TemplateTable {
         weight,
         hasTime: line.hasTime,
         runs: new Runs(),
+        mentions: new Mentions(this.shared),
         codes: new Map(),
       };
       writer.series.set(shape, series);
     }
     const run = series.runs.add(at, guess, process, quote);
+    if (!this.#isSupervised) series.mentions.add(line, run !== null, process, quote);
     this.#open = series.weight > 1 && line.hasTime ? { run, left: FURTHER_MAX } : null;
     for (let i = 0; i < codes.length; i += 2)
       runsOfCode(series, codes[i] as number, codes[i + 1] as number)?.add(
@@ -203,6 +208,7 @@ export class TemplateTable {
       if (!this.#hasRoom()) return null;
       writer = { all: new Runs(), series: new Map(), isKnown: false };
       this.programs.set(copied(program), writer);
+      this.#isSupervised ||= OF_THE_SYSTEM.test(program);
     }
     return writer;
   }

@@ -10,7 +10,7 @@ export function byHost(...steps: readonly HostPass[]): Pass {
     const hosts = new Map<string, Finding[]>();
     // A step reads neighbouring facts as neighbouring events, which quoted lines are not.
     const isQuote = ({ kind }: Finding): boolean =>
-      /^(?:log\.(?:complaint|changed)|node\.(?:started|ended|missed))$/.test(kind);
+      /^(?:log\.(?:complaint|changed)|node\.(?:started|ended|missed|lost|back|fenced))$/.test(kind);
     const quotes = findings.facts.filter(isQuote);
     for (const fact of findings.facts) {
       if (isQuote(fact)) continue;

@@ -3,6 +3,7 @@ import type { Pass } from "../program.js";
 import { followBoots } from "./boots.js";
 import { byHost } from "./by-host.js";
 import { dropFileNames, followLock, nameKuredNodes, nameMachines } from "./locks.js";
+import { dropRelayedErrors } from "./relayed.js";
 import { joinKills, joinUpdateErrors } from "./reports.js";
 import { joinCycles, joinFailures, nameUnits, placeStatusHeads } from "./units.js";
 
@@ -11,6 +12,7 @@ export const HOST_PASSES: readonly Pass[] = [
   nameUnits,
   nameKuredNodes,
   dropFileNames,
+  dropRelayedErrors,
   byHost(
     followBoots,
     placeStatusHeads,

@@ -1,32 +1,33 @@
 import { MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
-import type { Fields } from "../../../../core/view/index.js";
-import type { Writers } from "../changes/index.js";
-import { type Kept, keptOf } from "../series.js";
-import { isSameProgram, type Node, nodesIn, type Sample } from "./nodes.js";
+import { isLoss, type Writers } from "../changes/index.js";
+import type { Kept } from "../series.js";
+import { type Away, type Loss, lossesOf, NOTICE } from "./losses.js";
 import {
+  factOf,
+  firstTime,
+  isSameProgram,
+  layoutOf,
+  type Node,
+  nodesIn,
+  type Sample,
+} from "./nodes.js";
+import { NEWS_AFTER, type Report, reportsOf } from "./reports.js";
+import {
+  FAREWELL,
   headOf,
   LISTENS_MAX,
   looksLikeStart,
+  mayBeginWithStart,
   type Start,
   settledAfter,
   startsOf,
 } from "./starts.js";
-
-const FAREWELL =
-  /\bSIG(?:TERM|INT)\b|\b(?:caught|received|got|by a|trapped)\W.{0,20}signal\b(?!.{0,20}(?:hup|hangup|usr|segv|abrt|\b(?:1|6|11)\b))|\b(?:normal|graceful|initiating|request(?:ed|ing)) shut ?down|shut ?down (?:is )?complete|exiting normally|^(?:\S+ )?shutting down\W*$/i;
-
-/** Peers report a death at any level, so only the words tell. */
-const LOSS =
-  /refused|timed? ?out|unreachable|not reachable|unavailable|no route|reset by|broken pipe|\bEOF\b|(?<!shut|shut |ting |step|ping |ped )down\b|\blost\b|\bdead\b|\bfail(?:ed|ure|ing)?\b|suspect|inactive|nonlive|not respond|disconnect|connection.closed/i;
 
 /** A process ends within this time of its farewell. */
 const STOPPING_MAX: Micros = MINUTE;
 
 /** An error is the last word of a process if nothing follows it after this time. */
 const DYING_MAX: Micros = SECOND;
-
-/** A complaint is news if its template has not come for so long. */
-const NEWS_AFTER: Micros = 2 * MINUTE;
 
 /** Complaints with shorter pauses are one episode. */
 const PAUSE: Micros = 20 * SECOND;
@@ -75,43 +76,81 @@ function newLosses({ samples }: Node, after: Micros): Sample[] {
   return samples.filter(({ shape, at, to, text, hasTime }) => {
     const isNew = at - (seen.get(shape) ?? -Infinity) > NEWS_AFTER;
     if (to > after) seen.set(shape, to);
-    return hasTime && isNew && at > after && LOSS.test(text);
+    return hasTime && isNew && at > after && isLoss(text);
   });
 }
 
-/** The first line of the largest episode of losses while a node was away. Null if another node's absence explains it as well. */
-function witnessOf(end: End, ends: readonly End[], losses: readonly Sample[]): Sample | null {
-  // Lines with whole seconds may seem to precede their cause.
-  const isDuring = ({ at, until }: End, loss: Sample): boolean =>
-    loss.at > at - (loss.at % SECOND === 0 ? SECOND : 0) && loss.at < until;
+/** The first of some losses after an orderly end, or else the first line of their largest episode. */
+function firstLoss(end: End, losses: readonly Sample[]): Sample | undefined {
   const episodes: Sample[][] = [];
+  let last = -Infinity;
   for (const loss of losses.filter((one) => isDuring(end, one))) {
-    const open = episodes.at(-1);
-    if (open && loss.at - (open.at(-1) as Sample).at <= PAUSE) open.push(loss);
-    else episodes.push([loss]);
+    if (loss.at - last > PAUSE) episodes.push([]);
+    episodes.at(-1)?.push(loss);
+    last = Math.max(last, loss.to);
   }
-  if (end.how !== "vanished") return episodes[0]?.find(({ at }) => at < end.at + MINUTE) ?? null;
-  const first = episodes.sort((a, b) => b.length - a.length)[0]?.[0];
-  return first && !ends.some((other) => other !== end && isDuring(other, first)) ? first : null;
+  if (end.how !== "vanished") return episodes[0]?.find(({ at }) => at < end.at + MINUTE);
+  return episodes.sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
-function factOf(kind: string, { run, at: own }: Sample, data: Fields, at: Micros = own): Kept {
-  const { entry, guess, from } = run;
-  // The times of a fact are corrected later.
-  return keptOf({ kind, data, host: entry.host, at: from + at - own, entry }, guess);
+/** Lines with whole seconds may seem to precede their cause. */
+const isDuring = ({ at, until }: End, loss: Sample): boolean =>
+  loss.at > at - (loss.at % SECOND === 0 ? SECOND : 0) && loss.at < until;
+
+/**
+ * The first complaint about a node that has ended. One that does not name it counts only if no other end explains it as well.
+ *
+ * @param named - the complaints that name the node
+ * @param unnamed - those that name no node
+ */
+function witnessOf(
+  end: End,
+  ends: readonly End[],
+  named: readonly Sample[],
+  unnamed: readonly Sample[],
+): Sample | undefined {
+  const [byName, byTime] = [firstLoss(end, named), firstLoss(end, unnamed)];
+  const isShared = byTime && ends.some((other) => other !== end && isDuring(other, byTime));
+  if (byTime === undefined || (end.how === "vanished" && isShared)) return byName;
+  const isEarlier = byName && byTime.at < byName.at && byTime.at > byName.at - PAUSE;
+  return isEarlier ? byTime : (byName ?? byTime);
 }
 
-function factsOfCluster(nodes: readonly Node[]): Kept[] {
+/** The facts of a loss. A node that said farewell was stopped, and one that starts next had vanished. */
+function factsOfLoss(loss: Loss, program: string, starts: readonly Start[]): Kept[] {
+  const { from, last, back } = loss;
+  const [first, ...others] = loss.firsts as [Report, ...Report[]];
+  const node = loss.node?.host ?? "";
+  const { name, isGuess } = first;
+  const isRestart =
+    loss.how !== "unreachable" &&
+    starts.some(({ first: { at } }) => at > from && at <= (back?.at ?? 0) + NOTICE);
+  const isStop = loss.node?.samples.some(
+    ({ at, text }) => at > from - STOPPING_MAX && at <= from + DYING_MAX && FAREWELL.test(text),
+  );
+  const how = isStop ? "stopped" : isRestart ? "vanished" : loss.how;
+  const witnesses = loss.firsts.map(({ witness }) => witness.host);
+  const data = { program, node, name, how, isGuess, witnesses, lasted: last - from };
+  return [
+    factOf("node.lost", first, data, from),
+    ...others.slice(0, 2).map((one) => factOf("node.missed", one, { program, node: node || name })),
+    ...(back ? [factOf("node.back", back, { program, node: node || name })] : []),
+  ];
+}
+
+/** @param empty - the hosts whose file is empty */
+function factsOfCluster(nodes: readonly Node[], empty: readonly string[]): Kept[] {
   const { program } = nodes[0] as Node;
+  const mute = empty.map(
+    (host): Node => ({ host, program, samples: [], shapes: new Set(), mentions: [] }),
+  );
   const heads = nodes
     .map(headOf)
     .filter((head) => head !== null)
     .slice(0, HEADS_MAX);
   const lives = nodes.map((node) => ({ node, starts: startsOf(node, heads) }));
   const firsts = lives.flatMap(({ starts }) => starts.filter(({ index }) => index === 0));
-  const began = Math.min(
-    ...nodes.flatMap(({ samples }) => samples.find((one) => one.hasTime)?.at ?? []),
-  );
+  const began = Math.min(...nodes.map(({ samples }) => firstTime(samples)));
   // A log that begins with a start is of the cluster's birth only if no peer was running before.
   const births = firsts.filter(({ first }) => first.at < began + LISTENS_MAX);
   const isBirth =
@@ -124,48 +163,88 @@ function factsOfCluster(nodes: readonly Node[]): Kept[] {
     )
     .filter((end) => end !== null)
     .filter(({ how, until }) => how === "failed" || (nodes.length > 1 && until > formed));
+  const startUps = lives.flatMap(({ node, starts }) =>
+    starts.map((start) => {
+      const { first, ready, isVague } = start;
+      const settled = first.at <= formed ? formed : settledAfter(first.at, ready, [node]);
+      return { node, start, from: first.at, until: isVague ? first.at : settled };
+    }),
+  );
+  const unsure = lives
+    .filter(({ node, starts }) => starts[0]?.index !== 0 && mayBeginWithStart(node))
+    .map(({ node }) => {
+      const from = firstTime(node.samples);
+      return { node, from, until: from + NOTICE };
+    });
+  const noisy = [...startUps, ...unsure];
+  const isStarting = (node: Node, at: Micros): boolean =>
+    at <= formed || noisy.some((one) => one.node === node && at >= one.from && at <= one.until);
+  const all = [...nodes, ...mute];
+  const reports = all.length > 1 ? reportsOf(all, isStarting) : [];
   // Nodes that all stop for good have been shut down, and miss each other in vain.
-  const losses = nodes
-    .filter((node) => !ends.some((end) => end.node === node && end.until === Infinity))
-    .flatMap((node) => newLosses(node, formed).map((loss) => ({ node, loss })))
-    .sort((a, b) => a.loss.at - b.loss.at);
+  const staying = nodes.filter(
+    (node) => !ends.some((end) => end.node === node && end.until === Infinity),
+  );
+  const complaints = reports.filter(({ about, tone }) => about !== null && tone !== "back");
+  const naming = new Set(complaints.map(({ run }) => run.entry.original));
+  const unnamed = staying
+    .flatMap((node) => newLosses(node, formed).map((loss) => ({ ...loss, witness: node })))
+    .filter(({ run }) => !naming.has(run.entry.original))
+    .sort((a, b) => a.at - b.at);
   const ofEnds = ends.flatMap((end) => {
-    const { node, how, line, at } = end;
-    const ofPeers = losses.filter((one) => one.node !== node).map(({ loss }) => loss);
-    const witness = witnessOf(end, ends, ofPeers);
-    if (witness === null && end.until === Infinity) return [];
+    const { node, how, line, at, until } = end;
+    const named = complaints.filter(
+      ({ about, witness, isNews }) =>
+        about === node && isNews && (until < Infinity || staying.includes(witness)),
+    );
+    const witness = witnessOf(
+      end,
+      ends,
+      named,
+      unnamed.filter(({ witness }) => witness !== node),
+    );
+    if (witness === undefined && until === Infinity) return [];
     const ended = factOf("node.ended", line, { program, how }, at);
-    if (witness === null) return [ended];
+    if (witness === undefined) return [ended];
     const data = { program, node: node.host };
     return [ended, factOf("node.missed", witness, data, Math.max(at, witness.at))];
   });
-  const ofStarts = lives.flatMap(({ node, starts }) =>
-    starts
-      .filter(({ first }) => nodes.length > 1 || ends.some(({ until }) => until === first.at))
-      .map(({ first, ready, isVague }) => {
-        const settled = first.at <= formed ? formed : settledAfter(first.at, ready, [node]);
-        const startUp = isVague ? 0 : settled - first.at;
-        return factOf("node.started", first, { program, startUp, nodes: nodes.length });
-      }),
+  const ended = ends.map(({ node, at, until }): Away => ({ node, from: at, until }));
+  const ofLosses = lossesOf(all, reports, ended).flatMap((loss) =>
+    factsOfLoss(loss, program, lives.find(({ node }) => node === loss.node)?.starts ?? []),
   );
-  return [...ofEnds, ...ofStarts];
+  const ofStarts = startUps
+    .filter(({ from }) => nodes.length > 1 || ends.some(({ until }) => until === from))
+    .map(({ start, from, until }) =>
+      factOf("node.started", start.first, { program, startUp: until - from, nodes: nodes.length }),
+    );
+  return [...ofEnds, ...ofLosses, ...ofStarts];
 }
 
+/** Logs that were cut out of longer ones may share no template, so the same logger is enough. */
+const arePeers = (a: Node, b: Node): boolean =>
+  isSameProgram(a, b) ||
+  (a.program === b.program && layoutOf(a) === layoutOf(b) && !(headOf(a) && headOf(b)));
+
 /**
- * The facts `node.started`, `node.ended` and `node.missed`.
+ * The facts `node.started`, `node.ended`, `node.missed`, `node.lost` and `node.back`.
  *
  * @param logs - each with the name of its host. Their times must be settled
+ * @param empty - the hosts that have an empty file. A node that is dead or at rest writes nothing
  */
-export function lifeFacts(logs: readonly (readonly [string, Writers])[]): Kept[] {
+export function lifeFacts(
+  logs: readonly (readonly [string, Writers])[],
+  empty: readonly string[],
+): Kept[] {
   const clusters: Node[][] = [];
   for (const node of nodesIn(logs)) {
     const peers = clusters.find(
       (nodes) =>
-        nodes.some((peer) => isSameProgram(peer, node)) &&
-        nodes.every(({ host }) => host !== node.host),
+        nodes.some((peer) => arePeers(peer, node)) && nodes.every(({ host }) => host !== node.host),
     );
     if (peers === undefined) clusters.push([node]);
     else peers.push(node);
   }
-  return clusters.flatMap(factsOfCluster);
+  const mute = [...new Set(empty).difference(new Set(logs.map(([host]) => host)))];
+  return clusters.flatMap((nodes) => factsOfCluster(nodes, mute));
 }

@@ -1,11 +1,15 @@
 import { MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { LOST } from "../changes/index.js";
 import type { Node, Sample } from "./nodes.js";
 
 const BEGINS = /\b(?:starting(?! shut)|start-?up|booting)\b/i;
-const VERSION = /(?<![\d.])v?\d+\.\d+\.\d+(?!\.?\d)|\bversion\W{1,4}v?\d+\.\d/i;
+const VERSION = /(?<![\d.<])v?\d+\.\d+\.\d+(?!\.?\d)|\bversion\W{1,4}v?\d+\.\d/i;
 const PROCESS = /\bpid\W{1,3}\d/i;
 const LISTENS =
-  /\blisten(?:ing|er)|\bbound to|\bready (?:to|for)\b|\bis ready|waiting for connections|started \w+ server|startup complete/i;
+  /(?<!\b(?:stop|shut|clos|delet).{0,40})\blisten(?:ing|er)|\bbound to|\bready (?:to|for)\b|\bis ready|waiting for connections|started \w+ server|startup complete/i;
+
+export const FAREWELL =
+  /\bSIG(?:TERM|INT)\b|\b(?:caught|received|got|by a|trapped)\W.{0,20}signal\b(?!.{0,20}(?:hup|hangup|usr|segv|abrt|\b(?:1|6|11)\b))|\b(?:normal|graceful|initiating|request(?:ed|ing)) shut ?down|shut ?down (?:is )?complete|exiting normally|^(?:\S+ )?shutting down\W*$/i;
 
 /** A start shows itself within so many samples, and this time. */
 const OPENING = { samples: 40, time: 15 * SECOND };
@@ -57,7 +61,17 @@ export function looksLikeStart(opening: readonly Sample[]): boolean {
 /** The first templates of a node, if its log begins with a start. */
 export function headOf({ samples }: Node): number[] | null {
   const opening = openingAt(samples, 0);
-  return looksLikeStart(opening) ? shapesOf(opening) : null;
+  const isStop = opening.slice(0, 3).some(({ text }) => FAREWELL.test(text));
+  return looksLikeStart(opening) && !isStop ? shapesOf(opening) : null;
+}
+
+/** Whether a log begins with as many kinds of lines as a start has, and not with a loss or a farewell. Its banner may be one that is not recognised. */
+export function mayBeginWithStart({ samples }: Node): boolean {
+  const opening = openingAt(samples, 0);
+  const isCalm = !opening
+    .slice(0, HEAD.shapes)
+    .some(({ text }) => LOST.test(text) || FAREWELL.test(text));
+  return isCalm && shapesOf(opening).length === HEAD.shapes;
 }
 
 function repeats(head: readonly number[], samples: readonly Sample[], index: number): boolean {

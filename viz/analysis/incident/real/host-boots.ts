@@ -50,12 +50,26 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
       const text = says`crashed after an error in ${ITS} kernel`;
       return { who: [host], text, facts: cause.facts, cause };
     }
+    const fencing = facts(timeline, ["node.fenced"]).find(
+      ({ fields, at }) =>
+        fields.node === host && at >= end.at - MINUTE && at <= (up?.at ?? Infinity),
+    );
+    // A host is also fenced because it has died, so only an order before its last line is the cause.
+    if (fencing !== undefined && fencing.at <= end.at) {
+      const cause = rootCause("fenced", [host], fencing, end);
+      return {
+        who: [host],
+        text: says`${WAS} fenced by ${fencing.host}`,
+        facts: cause.facts,
+        cause,
+      };
+    }
     const [sign] =
       up === undefined ? [] : around(timeline, up, ["host.unclean-boot"], 0, SHUTDOWN_MAX);
     const missing = [`whether ${host} lost power, was reset or panicked: see its console or BMC`];
     const cause = {
-      ...rootCause("unclean-reboot", [host], end, sign ?? up ?? null),
-      oneOf: UNCLEAN,
+      ...rootCause("unclean-reboot", [host], end, fencing ?? null, sign ?? up ?? null),
+      oneOf: fencing ? [...UNCLEAN, "its fencing"] : UNCLEAN,
     };
     return {
       who: [host],

@@ -35,7 +35,13 @@ function condition(name: string, harm: Sign["harm"]): Sign {
 function crash(fact: LoggedFact, timeline: Timeline): Harm | null {
   if (!["panic", "crash"].includes(said(fact, "reason"))) return null;
   const { text, cause } = whyBootEnded(timeline, fact);
-  return { cause: cause?.kind ?? "unknown", oneOf: cause?.oneOf, text: `${fact.host} ${text}` };
+  const evidence = cause?.facts.find(({ kind }) => kind === "node.fenced");
+  return {
+    cause: cause?.kind ?? "unknown",
+    oneOf: cause?.oneOf,
+    evidence,
+    text: `${fact.host} ${text}`,
+  };
 }
 
 /** A file system may need recovery after an orderly shutdown too. It counts only if the log lacks the boot before. */

@@ -31,6 +31,10 @@ const STOP_MAX: Micros = 2 * MINUTE;
 /** Rules tell of a writer that was stopped or has failed, and of a host that went down. */
 function isAccountedFor(timeline: Timeline, silence: Changed): boolean {
   const { host, at, fields } = silence;
+  const isLost = facts(timeline, ["node.lost"]).some(
+    (fact) => fact.fields.node === host && Math.abs(fact.at - at) <= STOP_MAX,
+  );
+  if (isLost) return true;
   const kinds = [
     "host.down",
     "host.rebooting",

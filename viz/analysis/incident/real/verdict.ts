@@ -75,8 +75,9 @@ export function bestLines(
   if (isPaste(timeline) && !isChange && (complaints.length > 0 || problem !== null))
     return complaints.map((one) => ({ ...one, text: changed.find(same(one))?.text ?? one.text }));
   if (changed.length === 0) return complaints;
-  // The first complaint may name its cause.
-  return [...complaints.slice(0, 1), ...changed, ...complaints]
+  // The first complaint may name its cause. That about a node is only an effect, and is among the steps.
+  const first = problem?.kind === "node" ? [] : complaints.slice(0, 1);
+  return [...first, ...changed, ...complaints]
     .filter((one, i, all) => all.findIndex(same(one)) === i)
     .slice(0, ROWS_MAX)
     .sort((a, b) => a.from - b.from);

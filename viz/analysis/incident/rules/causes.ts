@@ -38,6 +38,10 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "look in the logs of the kernel and the supervisor on HOST for why the process ended",
     oneOf: ["a kill", "a crash", "a stop", "the loss of the host"],
   },
+  "node-silent": {
+    next: "see whether the process on HOST ran at that time, and check its network",
+    oneOf: ["a frozen process", "a kill", "the loss of the host or of its network"],
+  },
   "member-stalled": {
     next: "{check HOST|look} for a frozen process, swapping and a slow disk",
     oneOf: ["a frozen process", "swapping", "a slow disk"],
@@ -149,6 +153,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
   "power-loss": { next: "check the power of HOST" },
   "switched-off": { next: "switch {HOST|it} on, or replace what ran there" },
   "unclean-reboot": { next: "look for a power cut, reset or panic on the console or BMC of HOST" },
+  fenced: { next: "look in the logs of the cluster manager for why it fenced {HOST|the host}" },
   "kernel-panic": {
     next: "save the trace from the console or pstore of HOST, and boot the previous release",
   },

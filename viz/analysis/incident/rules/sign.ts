@@ -13,6 +13,8 @@ export interface Harm {
   readonly oneOf?: readonly string[] | undefined;
   /** The hosts at fault. Default: the host of the fact. */
   readonly hosts?: readonly string[];
+  /** A further fact, from which the cause is inferred. */
+  readonly evidence?: LoggedFact | undefined;
 }
 
 /** Facts that are a problem even if the log is too short to measure an outage, such as a fatal error. */

@@ -71,7 +71,8 @@ export const bySign: Rule = (timeline, { index, hosts }) => {
   const fact = factAt(timeline, index);
   const harm = harmOf(timeline, fact);
   if (harm === null || harm.cause === "unknown") return null;
-  const { cause: kind, oneOf } = harm;
-  const cause = oneOf ? { ...rootCause(kind, hosts, fact), oneOf } : seenCause(kind, hosts, fact);
+  const { cause: kind, oneOf, evidence = null } = harm;
+  const inferred = rootCause(kind, hosts, fact, evidence);
+  const cause = oneOf ? { ...inferred, oneOf } : evidence ? inferred : seenCause(kind, hosts, fact);
   return { who: [], text: harm.because ?? "", facts: [fact], cause };
 };

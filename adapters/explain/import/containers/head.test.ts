@@ -10,6 +10,7 @@ test.each([
   "2026.03.02 12:00:00.000 [ 41 ] {} <Warning> disk is slow",
   "2026-03-02T12:00:00.000Z|00007|raft|WARN|disk is slow",
   "02-Mar-2026 12:00:00.000 WARNING disk is slow",
+  "W20260302 12:00:00.000000 disk.go:28 disk is slow",
   "Mon Mar  2 12:00:00 2026 [warn] disk is slow",
   "[2026-03-02 13:00:00.000000 +0100] W [disk] disk is slow",
   '{"t":{"$date":"2026-03-02T12:00:00.000+00:00"},"s":"W","msg":"disk is slow"}',

@@ -148,3 +148,8 @@ test("in the logs of minikube, the containers are on its one host, and the tool 
   ];
   expect(read({ "logs.txt": lines.join("\n") }).hosts).toEqual(["h1"]);
 });
+
+test("a weekday before the date is no host", () => {
+  const lines = [1, 2, 3].map((i) => `Mon Mar  2 12:00:0${i} 2026: check ${i} has failed`);
+  expect(read({ "lb-1.log": lines.join("\n") }).hosts).toEqual(["lb-1"]);
+});

@@ -1,3 +1,4 @@
+import { readHead } from "./head.js";
 import { readLogger } from "./logger.js";
 import { isGeneralName } from "./place.js";
 import { readPrefix } from "./prefix.js";
@@ -142,7 +143,9 @@ function formOf(all: readonly string[]): Form | null {
   // What follows a tag, or the prefix of a container runtime, is the program's own text.
   const isOwn = (line: string): boolean =>
     /^\{|^[\d-]{10}T\S+ std(?:out|err) [PF] /.test(line) || Boolean(readPrefix(line)?.program);
-  const unread = lines.filter((line) => !isOwn(line) && timeOf(line) === null);
+  // The word that begins a date, such as a weekday, is no label.
+  const isDated = (line: string): boolean => /^[A-Z]/.test(line) && Boolean(readHead(line)?.stamp);
+  const unread = lines.filter((line) => !isOwn(line) && timeOf(line) === null && !isDated(line));
   const prefixes = unread.map(prefixOf).filter((prefix) => prefix !== "");
   // A prefix repeats, unless there is only one line.
   const least = Math.max(Math.min(2, lines.length), lines.length / 10, 1);

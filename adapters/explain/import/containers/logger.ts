@@ -87,10 +87,10 @@ export const LOGGERS: readonly Logger[] = [
     read: ([, before, time = "", after], rest) => logged(isoStamp(time), before ?? after, rest),
   },
   {
-    // klog and glog.
+    // klog and glog. Some forks leave out the thread and the bracket.
     first: /[IWEF]/,
     pattern: new RegExp(
-      String.raw`^([IWEF])(\d{4})?(\d\d)(\d\d) (${TIME})\.(\d{1,9}) {1,9}\d{1,20} ([^\s\]]{1,200})\] ?`,
+      String.raw`^([IWEF])(\d{4})?(\d\d)(\d\d) (${TIME})\.(\d{1,9}) {1,9}(?:\d{1,20} )?([^\s\]]{1,200})(?:\] ?|(?<=:\d+) )`,
     ),
     read: ([, level, year, month = "", day = "", time = "", fraction, caller], rest) => {
       const stamp = localStamp(year, month, day, time, fraction);

@@ -246,5 +246,12 @@ export function lifeFacts(
     else peers.push(node);
   }
   const mute = [...new Set(empty).difference(new Set(logs.map(([host]) => host)))];
-  return clusters.flatMap((nodes) => factsOfCluster(nodes, mute));
+  return clusters.flatMap((nodes) => factsOfCluster(nodes, namedAlike(mute, nodes)));
+}
+
+/** Beside `db-1` and `db-2`, an empty `db-3.log` is a node's, but not `slow.log`. */
+function namedAlike(hosts: readonly string[], nodes: readonly Node[]): readonly string[] {
+  const stemOf = (host: string): string => host.replace(/\d+|[-_][a-z]$/g, "");
+  const stems = new Set(nodes.map(({ host }) => stemOf(host)));
+  return stems.size > 1 ? hosts : hosts.filter((host) => stems.has(stemOf(host)));
 }

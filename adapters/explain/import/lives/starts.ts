@@ -6,7 +6,7 @@ const BEGINS = /\b(?:starting(?! shut)|start-?up|booting)\b/i;
 const VERSION = /(?<![\d.<])v?\d+\.\d+\.\d+(?!\.?\d)|\bversion\W{1,4}v?\d+\.\d/i;
 const PROCESS = /\bpid\W{1,3}\d/i;
 const LISTENS =
-  /(?<!\b(?:stop|shut|clos|delet).{0,40})\blisten(?:ing|er)|\bbound to|\bready (?:to|for)\b|\bis ready|waiting for connections|started \w+ server|startup complete/i;
+  /(?<!\b(?:stop|shut|clos|delet).{0,40})\blisten(?:ing|er)|\b(?:bound|bind|binding) (?:to|on)\b|\bready (?:to|for)\b|\bis ready|(?:waiting for|accepting)(?: \w+)? connections|started \w+ server|\b(?:serving|start(?:ed|ing)?\b.{0,60}\bserver)\b.{0,20} (?:at|on) \S*:\d{2,5}\b|startup complete/i;
 
 export const FAREWELL =
   /\bSIG(?:TERM|INT)\b|\b(?:caught|received|got|by a|trapped)\W.{0,20}signal\b(?!.{0,20}(?:hup|hangup|usr|segv|abrt|\b(?:1|6|11)\b))|\b(?:normal|graceful|initiating|request(?:ed|ing)) shut ?down|shut ?down (?:is )?complete|exiting normally|^(?:\S+ )?shutting down\W*$/i;

@@ -214,6 +214,23 @@ test("an address that all others have lost is assumed to be that of the empty fi
   expect(notKnown.join()).toContain("whether 10.0.0.2 is n2");
 });
 
+test("an empty file with another kind of name is not blamed", () => {
+  const renamed = BOTH_LOSE.map(([second, file, text]): Line => [second, `db-${file}`, text]);
+  expect(story(...renamed).hosts).toEqual([]);
+});
+
+test.each(["binding to port 7000", "accepting connections", "Start ring server at n:7000"])(
+  "a start without a version is known by `%s`",
+  (listens) => {
+    const plain = ([second, file, text]: Line): Line => [
+      second,
+      file,
+      text.replace(" 2.4.1", "").replace("listening on port 7000", listens),
+    ];
+    expect(story(...[...BIRTH, ...KILLED].map(plain)).sentence).toMatch(VANISHED);
+  },
+);
+
 test("a number is that of the only node that never names it", () => {
   const links = NODES.flatMap((node) =>
     NODES.filter((peer) => peer !== node).map(

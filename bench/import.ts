@@ -7,7 +7,7 @@ import { print } from "./report.js";
 
 /** It takes about 5 times as long as lnav, and must not get slower. */
 const RATIO_MAX = 7;
-const MEGABYTES_MAX = 300;
+const MEGABYTES_MAX = 260;
 
 /** Explains 200 MB of journal beside lnav, which only indexes and counts its lines, and then 2 GB. `--short` leaves these out. */
 export function benchImport(): void {

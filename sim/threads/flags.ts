@@ -23,3 +23,26 @@ const FLAGS: readonly string[] = [
   "--invocation-count-for-maglev=1500",
   "--invocation-count-for-turbofan=30000",
 ];
+
+/** Of both halves of the young generation. V8's own limit is eight times as much. */
+const YOUNG_BYTES_MAX = 8 * 2 ** 20;
+
+/**
+ * Keeps the young generation small while a long input is read, which V8 has no flag for once it runs. Call `check` often.
+ * Disposing restores V8's default, under which the cached bytecode was made.
+ */
+export function limitYoungGeneration(): { check(): void } & Disposable {
+  const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule("node:v8");
+  let isLimited = false;
+  return {
+    check(): void {
+      if (isLimited) return;
+      const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
+      isLimited = young === undefined || young.space_size >= YOUNG_BYTES_MAX;
+      if (isLimited) setFlagsFromString("--semi-space-growth-factor=1");
+    },
+    [Symbol.dispose](): void {
+      if (isLimited) setFlagsFromString("--semi-space-growth-factor=2");
+    },
+  };
+}

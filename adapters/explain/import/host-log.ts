@@ -48,7 +48,7 @@ export class HostLog {
   previous: Timed | null = null;
   readonly #contexts = new Map<Program, Context>();
   /** The last words by process. */
-  readonly #processes = new Map<string, Timed[]>();
+  #processes = new Map<string, Timed[]>();
 
   #latestEntry: { readonly timed: Timed; readonly entry: Entry } | null = null;
   readonly #complaints: Complaints;
@@ -171,16 +171,21 @@ export class HostLog {
       if (
         last !== undefined &&
         fits(last.message) &&
-        (latest === undefined || byTime(words, latest) > 0)
+        (latest === undefined || orderOf(words) > orderOf(latest))
       )
         latest = words;
     }
     return latest;
   }
 
+  /**
+   * Replaces the map, because V8 links each table of a map to its successor. One old table would keep all later ones until a full
+   * collection, and with them every block of the file.
+   */
   #forget(): void {
-    const oldest = [...this.#processes].sort(([, a], [, b]) => byTime(a, b));
-    for (const [key] of oldest.slice(0, PROCESSES_MAX)) this.#processes.delete(key);
+    const orders = Uint32Array.from([...this.#processes.values()].map(orderOf)).sort();
+    const kept = orders[PROCESSES_MAX] as number;
+    this.#processes = new Map([...this.#processes].filter(([, words]) => orderOf(words) >= kept));
   }
 }
 
@@ -193,6 +198,5 @@ export function reportsTrouble({ message, logged }: Timed, standing: LineRole): 
   return level !== "debug" && !isTold && TROUBLE.test(message.text.slice(0, 1_000));
 }
 
-function byTime(a: readonly Timed[], b: readonly Timed[]): number {
-  return (a.at(-1)?.order ?? 0) - (b.at(-1)?.order ?? 0);
-}
+/** The place of the last words of a process among the messages of its file. */
+const orderOf = (words: readonly Timed[]): number => words.at(-1)?.order ?? 0;

@@ -1,3 +1,4 @@
+import { codeUnitsOf, UNITS_MAX } from "./code-units.js";
 import { LITERAL_MIN, literalsOf } from "./literals.js";
 import type { Message, Program } from "./program.js";
 
@@ -9,12 +10,12 @@ export interface Match {
 }
 
 /** Patterns see only this much of a message, which limits the time that one of them can take. */
-const MATCHED_MAX = 4_096;
+const MATCHED_MAX = UNITS_MAX;
 
 const NO_GROUPS = {};
 
-/** The number of places in the index of literals, as a power of two. */
-const INDEX_BITS = 15;
+/** The number of places in the filter of literals, as a power of two. */
+const FILTER_BITS = 14;
 
 const SMALL_TABLE = 16;
 const REPEATED_MAX = 64;
@@ -25,9 +26,10 @@ const REPEATED_MAX = 64;
  */
 export class Matcher {
   readonly #rows: readonly Match[];
-  /** By the hash of four characters: 0, or a place in `#indexed` from 1. */
-  readonly #index = new Uint16Array(2 ** INDEX_BITS);
-  readonly #indexed: number[][] = [[]];
+  /** The rows by four characters that they need. */
+  readonly #indexed = new Map<number, number[]>();
+  /** By the hash of four characters, 1 if `#indexed` may have them. */
+  readonly #filter = new Uint8Array(2 ** FILTER_BITS);
   /** The rows without a literal. */
   readonly #always: number[] = [];
   /** Finds any literal of a small table, faster than the index does. */
@@ -45,11 +47,9 @@ export class Matcher {
       const literals = literalsOf(row.match);
       if (literals === null) this.#always.push(number);
       for (const literal of literals ?? []) {
-        const place = placeOf(
-          rarestPart(literal).reduce((gram, each) => shifted(gram, each.charCodeAt(0)), 0),
-        );
-        this.#index[place] ||= this.#indexed.push([]) - 1;
-        this.#indexed[this.#index[place] ?? 0]?.push(number);
+        const gram = rarestPart(literal).reduce((all, each) => shifted(all, each.charCodeAt(0)), 0);
+        this.#filter[placeOf(gram)] = 1;
+        this.#indexed.getOrInsert(gram, []).push(number);
       }
     }
     const all = this.#rows.flatMap(({ row }) => literalsOf(row.match) ?? []);
@@ -71,14 +71,12 @@ export class Matcher {
 
   #search(text: string): Match | null {
     if (this.#any?.test(text) === false) return null;
-    const index = this.#index;
+    const filter = this.#filter;
     const numbers = this.#always.slice();
-    for (let i = 0, gram = 0; i < text.length; i++) {
-      gram = shifted(gram, text.charCodeAt(i));
-      const place = index[placeOf(gram)] ?? 0;
-      if (place === 0) continue;
-      for (const number of this.#indexed[place] ?? [])
-        if (!numbers.includes(number)) numbers.push(number);
+    const units = codeUnitsOf(text);
+    for (let i = 0, gram = 0, { length } = text; i < length; i++) {
+      gram = shifted(gram, units[i] as number);
+      if (filter[placeOf(gram)] === 1) this.#addRows(gram, numbers);
     }
     let first: Match | null = null;
     let firstNumber = this.#rows.length;
@@ -91,12 +89,18 @@ export class Matcher {
     }
     return first;
   }
+
+  #addRows(gram: number, numbers: number[]): void {
+    const rows = this.#indexed.get(gram);
+    if (rows === undefined) return;
+    for (const number of rows) if (!numbers.includes(number)) numbers.push(number);
+  }
 }
 
 /** Appends a character to the last four. Capitals count as small letters. */
 const shifted = (gram: number, code: number): number => (gram << 8) | ((code | 32) & 255);
 
-const placeOf = (gram: number): number => Math.imul(gram, 0x9e3779b1) >>> (32 - INDEX_BITS);
+const placeOf = (gram: number): number => Math.imul(gram, 0x9e3779b1) >>> (32 - FILTER_BITS);
 
 /** The characters of messages, the most frequent first. */
 const FREQUENT = " etraoisndlcmup:-./0123456789fhgbvywk";

@@ -11,6 +11,7 @@ import type {
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import { counted, offsetOfZone, printable } from "../../../core/view/index.js";
 import { errorIn } from "../../../sim/scenario/index.js";
+import { limitYoungGeneration } from "../../../sim/threads/index.js";
 import { collect } from "../../flags/option-table.js";
 import { fileKind } from "../../input/file-kind.js";
 import { isPipe } from "../../input/is-pipe.js";
@@ -168,15 +169,18 @@ async function read(
   const { importLogs, TooLarge } = await import("../../../adapters/explain/import/index.js");
   const options = await optionsOf(flags, command);
   const screen = liveScreen();
+  using young = limitYoungGeneration();
   try {
     return await importLogs(paths, {
       ...options,
       ...reading,
-      onProgress: (file, files, bytes) =>
+      onProgress: (file, files, bytes) => {
+        young.check();
         screen.show(() => ({
           title: `read ${Math.round(bytes / 1e6)} MB of logs; file ${files}: ${file}`,
           done: bytes,
-        })),
+        }));
+      },
     }).finally(screen.close);
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;

@@ -36,6 +36,7 @@ export const isSurge = (before: Run, run: Run): boolean =>
 /** The counts of some lines over time, in bounded memory. Runs are joined across the shortest pauses, so the longest ones stay. */
 export class Runs {
   readonly all: Run[] = [];
+  #open: Run | undefined;
   /** A longer pause begins a run. */
   #pause: Micros = 0;
   #strideFrom: Micros = 0;
@@ -45,23 +46,29 @@ export class Runs {
 
   /** Counts a line. Returns the run that it begins, if it begins one. */
   add(at: Micros, guess: Guess, process: Life, quote: () => Entry): Run | null {
-    const open = this.all.at(-1);
-    let [from, count] = [at, 1];
+    const open = this.#open;
+    let from = at;
+    let count = 1;
     if (open?.guess === guess && Math.abs(at - open.to) <= this.#pause) {
-      if (open.count % STRIDE === 0) [this.#beforeStride, this.#strideFrom] = [open.to, at];
+      if (open.count % STRIDE === 0) {
+        this.#beforeStride = open.to;
+        this.#strideFrom = at;
+      }
       if (2 * (at - open.to) * open.count > open.to - open.from) this.#calmAt = at;
       open.longestGap = Math.max(open.longestGap, at - open.to);
       open.to = Math.max(open.to, at);
       if (++open.count % STRIDE !== 0 || open.count === STRIDE) return null;
       const usual = (this.#beforeStride - open.from) / (open.count - STRIDE);
       if (((at - this.#strideFrom) / STRIDE) * SURGE >= usual) return null;
-      [from, count] = [Math.max(this.#strideFrom, this.#calmAt), STRIDE];
+      from = Math.max(this.#strideFrom, this.#calmAt);
+      count = STRIDE;
       open.to = this.#beforeStride;
       open.count -= STRIDE;
     }
     if (this.all.length >= RUNS_MAX) this.#join();
     const run = { entry: quote(), guess, process, from, to: at, count, longestGap: 0 };
     this.all.push(run);
+    this.#open = run;
     return run;
   }
 

@@ -1,10 +1,13 @@
+import { codeUnitsOf } from "../code-units.js";
+
 /** The rest of a message is mostly its arguments. */
 const LENGTH_MAX = 240;
 
 /** Longer words are IDs. */
 const WORD_MAX = 24;
 
-const [OTHER, LETTER, DIGIT, SLASH] = [0, 1, 2, 3];
+/** Bits, so that those of a word can be joined. */
+const [OTHER, LETTER, DIGIT, SLASH] = [0, 1, 2, 4];
 
 const CLASSES = Uint8Array.from({ length: 128 }, (_, code) => {
   const character = String.fromCharCode(code);
@@ -21,35 +24,40 @@ const mix = (hash: number, value: number): number => Math.imul(hash ^ value, 0x0
  * @param codes - gets each number that may be a status of HTTP, after a hash of its place
  */
 export function shapeOf(text: string, codes: number[]): number {
+  const units = codeUnitsOf(text);
   const end = Math.min(text.length, LENGTH_MAX);
-  let [hash, word, length, digits, number, variables, isVariable] = [0, 0, 0, 0, 0, 0, false];
+  let hash = 0;
+  let variables = 0;
   for (let i = 0; i <= end; i++) {
-    const code = i < end ? text.charCodeAt(i) : 32;
-    const kind = code < 128 ? CLASSES[code] : LETTER;
-    if (kind !== OTHER) {
-      length++;
-      if (kind === DIGIT) {
-        digits++;
-        number = number * 10 + code - 48;
-      }
-      isVariable ||= kind !== LETTER;
+    const from = i;
+    let word = 0;
+    let kinds = OTHER;
+    for (; i < end; i++) {
+      const code = units[i] as number;
+      const kind = code < 128 ? (CLASSES[code] as number) : LETTER;
+      if (kind === OTHER) break;
+      kinds |= kind;
       word = mix(word, code);
-      continue;
     }
     // The limit may have cut the last word.
-    if (isVariable || length >= WORD_MAX || (i === end && end < text.length)) {
-      if (length === 3 && digits === 3 && number >= 100 && number < 600)
-        codes.push(mix(hash, variables), number);
+    if (kinds > LETTER || i - from >= WORD_MAX || (i === end && end < text.length)) {
+      const number = kinds === DIGIT && i - from === 3 ? numberAt(units, from) : 0;
+      if (number >= 100 && number < 600) codes.push(mix(hash, variables), number);
       variables++;
-    } else if (length > 0) {
+    } else if (i > from) {
       hash = mix(hash + 1, word);
       variables = 0;
     }
-    if (code === 10) break;
-    word = length = digits = number = 0;
-    isVariable = false;
+    if (units[i] === 10) break;
   }
   return hash;
+}
+
+/** The value of three digits. */
+function numberAt(units: Uint16Array, at: number): number {
+  let number = 0;
+  for (let i = at; i < at + 3; i++) number = number * 10 + (units[i] as number) - 48;
+  return number;
 }
 
 /** The words that `shapeOf` hashes. */

@@ -94,18 +94,12 @@ export function weightOf({ level, message }: Entry): number {
 
 /** A copy that keeps no block of the file alive. */
 function quoteOf(entry: Entry): Entry {
-  const { program, unit, boot } = structuredClone({
-    program: entry.program,
-    unit: entry.unit,
-    boot: entry.boot,
-  });
-  const message = copied(quoted(withError(entry)));
   return {
     ...entry,
-    program,
-    unit,
-    boot,
-    message,
+    program: copied(entry.program),
+    unit: copied(entry.unit),
+    boot: copied(entry.boot),
+    message: copied(quoted(withError(entry))),
     original: copied(quoted(entry.original)),
     fields: {},
   };
@@ -116,8 +110,7 @@ export class TemplateTable {
   readonly all = new Runs();
   readonly programs = new Map<string, Writer>();
   readonly #lastLines = new Map<Writer, Line>();
-  readonly #processes = new Map<string, Life>();
-  readonly #codes: number[] = [];
+  #processes = new Map<string, Life>();
   #templates = 0;
   /** The system has written here. It knows better than any peer when a process ran. */
   #isSupervised = false;
@@ -139,8 +132,7 @@ export class TemplateTable {
     writer.all.add(at, guess, process, quote);
     this.#lastLines.set(writer, line);
     writer.isKnown ||= line.known !== "no";
-    const codes = this.#codes;
-    codes.length = 0;
+    const codes: number[] = [];
     const shape = shapeOf(text, codes);
     let series = writer.series.get(shape);
     if (series === undefined) {
@@ -194,7 +186,7 @@ export class TemplateTable {
     const key = pid || program;
     let life = this.#processes.get(key);
     if (life === undefined) {
-      if (this.#processes.size >= PROCESSES_MAX) this.#processes.clear();
+      if (this.#processes.size >= PROCESSES_MAX) this.#processes = new Map();
       life = { first: at, last: at };
       this.#processes.set(copied(key), life);
     }

@@ -118,19 +118,20 @@ export class Decoder {
       asWritten(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw),
     );
     if (this.#line === 0) this.#margin = marginOf(indented);
-    const lines = indented.map((line) => withoutMargin(line, this.#margin));
+    const lines =
+      this.#margin === "" ? indented : indented.map((line) => withoutMargin(line, this.#margin));
     if (this.#objects === null) this.#labels.survey(lines);
-    const split = (line: string): readonly [Label | null, string] =>
-      this.#labels.split(line) ?? [null, line];
-    if (this.#line === 0) this.#width = widthOf(lines.map((line) => split(line)[1]));
+    if (this.#line === 0)
+      this.#width = widthOf(lines.map((line) => this.#labels.split(line)?.[1] ?? line));
     const warnings = this.#line === 0 ? warningsBeforeList(lines) : 0;
-    for (const [i, line] of lines.entries()) {
+    for (let i = 0; i < lines.length; i++) {
+      const line = lines[i] as string;
       if (++this.#line <= warnings) continue;
       if (this.isEmpty)
         this.#blocks = blocksFor(line, (message) => this.#add(message), this.#out.object);
       this.isEmpty &&= this.#blocks === null;
       if (this.#turnsInDump(line)) continue;
-      if (this.#blocks === null) this.#read(...split(line));
+      if (this.#blocks === null) this.#read(line);
       else if (endsInLine && i === lines.length - 1)
         this.#blocks.pushPart?.(raws[i] ?? "", this.#line--);
       // In an export, the length of a field can begin with 0.
@@ -149,7 +150,10 @@ export class Decoder {
     return true;
   }
 
-  #read(label: Label | null, line: string): void {
+  #read(labelled: string): void {
+    const split = this.#labels.split(labelled);
+    const label = split?.[0] ?? null;
+    const line = split?.[1] ?? labelled;
     const wasBroken = this.#isBroken;
     this.#isBroken = line.length === this.#width;
     if (label !== null && label !== this.#label) this.#turnTo(label);

@@ -1,5 +1,6 @@
 import { StringDecoder } from "node:string_decoder";
 import { type Encoding, textOfBytes } from "../../../../core/text/words/index.js";
+import { copied } from "../series.js";
 
 /** Longer lines are cut. The first may be a whole list of events in JSON. */
 const LINE_MAX = 1_000_000;
@@ -51,7 +52,8 @@ export class LineSplitter {
     let from = 0;
     for (let to = text.indexOf(this.#end); to >= 0; to = text.indexOf(this.#end, from)) {
       const line = text.slice(from, to);
-      this.#emit(from === 0 ? this.#rest + line : line);
+      // A slice would keep the whole block alive for as long as the reader remembers this line.
+      this.#emit(from === 0 ? this.#rest + line : copied(line));
       from = to + 1;
     }
     if (from > 0) this.#rest = text.slice(from);

@@ -126,16 +126,16 @@ export class Decoder {
     const warnings = this.#line === 0 ? warningsBeforeList(lines) : 0;
     for (let i = 0; i < lines.length; i++) {
       const line = lines[i] as string;
+      const raw = raws[i] as string;
       if (++this.#line <= warnings) continue;
       if (this.isEmpty)
         this.#blocks = blocksFor(line, (message) => this.#add(message), this.#out.object);
       this.isEmpty &&= this.#blocks === null;
       if (this.#turnsInDump(line)) continue;
       if (this.#blocks === null) this.#read(line);
-      else if (endsInLine && i === lines.length - 1)
-        this.#blocks.pushPart?.(raws[i] ?? "", this.#line--);
+      else if (endsInLine && i === lines.length - 1) this.#blocks.pushPart?.(raw, this.#line--);
       // In an export, the length of a field can begin with 0.
-      else this.#blocks.push(raws[i]?.startsWith("\0") ? raws[i] : line, this.#line);
+      else this.#blocks.push(raw.startsWith("\0") ? raw : line, this.#line);
     }
   }
 

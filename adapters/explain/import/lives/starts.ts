@@ -9,7 +9,7 @@ const LISTENS =
   /(?<!\b(?:stop|shut|clos|delet).{0,40})\blisten(?:ing|er)|\b(?:bound|bind|binding) (?:to|on)\b|\bready (?:to|for)\b|\bis ready|(?:waiting for|accepting)(?: \w+)? connections|started \w+ server|\b(?:serving|start(?:ed|ing)?\b.{0,60}\bserver)\b.{0,20} (?:at|on) \S*:\d{2,5}\b|startup complete/i;
 
 export const FAREWELL =
-  /\bSIG(?:TERM|INT)\b|\b(?:caught|received|got|by a|trapped)\W.{0,20}signal\b(?!.{0,20}(?:hup|hangup|usr|segv|abrt|\b(?:1|6|11)\b))|\b(?:normal|graceful|initiating|request(?:ed|ing)) shut ?down|shut ?down (?:is )?complete|exiting normally|^(?:\S+ )?shutting down\W*$/i;
+  /\bSIG(?:TERM|INT)\b|\b(?:caught|received|got|by a|trapped)\W.{0,20}signal\b(?!.{0,20}(?:hup|hangup|usr|segv|abrt|\b(?:1|6|11)\b))|\b(?:normal|graceful|initiating|request(?:ed|ing)) shut ?down|shut ?down (?:is )?complete|exiting normally|^(?:\S+ )?shutting down\W*$|^stopp(?:ing|ed)\W*$/i;
 
 /** A start shows itself within so many samples, and this time. */
 const OPENING = { samples: 40, time: 15 * SECOND };

@@ -231,6 +231,17 @@ test.each(["binding to port 7000", "accepting connections", "Start ring server a
   },
 );
 
+test("a bare `Stopping` is a farewell", () => {
+  const { sentence } = story(
+    ...BIRTH,
+    [599, "n2", "[INFO] Stopping"],
+    ...KILLED,
+    ...stop(620, "n1"),
+    ...start(650, "n1"),
+  );
+  expect(sentence).toMatch(/^n2 was stopped in order at 08:09:59/);
+});
+
 test("a number is that of the only node that never names it", () => {
   const links = NODES.flatMap((node) =>
     NODES.filter((peer) => peer !== node).map(

@@ -1,4 +1,5 @@
 import { counted } from "../../core/view/index.js";
+import { readingOf } from "../analysis/incident/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { makeRoom, type PagerDraft, type UiDraft, unproxied } from "./draft.js";
 import { type Filter, Matches, parseFilter, quoted } from "./filter.js";
@@ -57,7 +58,10 @@ export function filterOrSearch(ui: UiDraft, timeline: Timeline, text: string): v
     searchFor(ui, text);
   } else if (parsed.ok) {
     ui.filter = text;
-    if (maySearch && !timeline.store.kinds.includes("log.line"))
+    const hasAllLines =
+      timeline.store.kinds.includes("log.line") &&
+      timeline.length >= (readingOf(timeline)?.lines ?? 0);
+    if (maySearch && !hasAllLines)
       ui.message = "only events are filtered; enter and then / searches all lines";
   } else {
     ui.prompt = { kind: "filter", text };

@@ -96,3 +96,14 @@ test("a marked line stays marked when the logs grow, and stands in the timeline 
   press("b");
   expect(player.ui.notes).toEqual([]);
 });
+
+test("a filter says that it skips lines if the list has only some of them", async () => {
+  const { whole, records, player, press, screen } = await replay();
+  player.replace(whole, []);
+  press("/tick\r");
+  expect(screen()).not.toContain("only events are filtered");
+  const { header } = whole;
+  player.replace(Timeline.of({ ...header, origin: { ...header.origin, lines: 99 } }, records), []);
+  press("x/tick\r");
+  expect(screen()).toContain("only events are filtered");
+});

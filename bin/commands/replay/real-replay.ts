@@ -21,6 +21,8 @@ interface Asked {
   readonly hasScreen: boolean;
 }
 
+const NEEDS_TERMINAL = "error: option '-f, --follow' needs a terminal to follow real logs";
+
 /** Resolves to false if the paths name no real logs. */
 export async function replayRealLogs(
   given: readonly string[],
@@ -29,6 +31,8 @@ export async function replayRealLogs(
 ): Promise<boolean> {
   const flags = command.opts<RealLogFlags & { readonly follow?: true }>();
   const follows = flags.follow === true && hasScreen;
+  // A pipe that is followed may never end.
+  if (flags.follow === true && !hasScreen && given.some(isPipe)) command.error(NEEDS_TERMINAL);
   using spools = new DisposableStack();
   const paths = await Promise.all(
     given.map(async (path) =>
@@ -47,6 +51,7 @@ export async function replayRealLogs(
     ...(isCut && { until }),
   });
   if (first === null) return false;
+  if (flags.follow === true && !hasScreen) command.error(NEEDS_TERMINAL);
   const real = await withNotedLines(first.logs, paths, first.settled);
   const notes = openNotes(given, real);
   const keepsNotes = flags.redact !== true && !given.some(isPipe);
